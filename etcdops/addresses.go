@@ -17,8 +17,8 @@ import (
 
 // parseAddresses reads lines "DEVICE ADDRESS/BITS", with the word "extra" behind some. An
 // answer that was cut short ("more") tells nothing: what it lacks may be there.
-func parseAddresses(text []byte) []AddressFacts {
-	var all []AddressFacts
+func parseAddresses(text []byte) []nodeops.AddressFacts {
+	var all []nodeops.AddressFacts
 	for line := range strings.Lines(string(text)) {
 		words := strings.Fields(line)
 		if len(words) == 1 && words[0] == "more" {
@@ -33,14 +33,14 @@ func parseAddresses(text []byte) []AddressFacts {
 			continue
 		}
 		bits, _ := strconv.Atoi(prefix)
-		all = append(all, AddressFacts{IP: ip.Unmap().String(), Bits: bits, Device: nodeops.TruncateLine(remote.Clean(words[0])), Extra: len(words) > 2})
+		all = append(all, nodeops.AddressFacts{IP: ip.Unmap().String(), Bits: bits, Device: nodeops.TruncateLine(remote.Clean(words[0])), Extra: len(words) > 2})
 	}
 	return all
 }
 
 // Moves are those of all nodes.
-func (f Facts) Moves() []Move {
-	var all []Move
+func (f Facts) Moves() []etcdconf.Move {
+	var all []etcdconf.Move
 	for _, n := range f.Nodes {
 		if m, moved := n.Moved(); moved {
 			all = append(all, m)
@@ -81,9 +81,9 @@ const oldAddressTimeout = time.Second
 // oldAddressTaken looks whether somebody else accepts connections for etcd's peers at the
 // address that a node's machine does not have any more: a copy of the machine, or the
 // machine of which this one is a copy.
-func oldAddressTaken(ctx context.Context, conn remote.Conn, n NodeFacts) bool {
+func oldAddressTaken(ctx context.Context, conn remote.Conn, n nodeops.NodeFacts) bool {
 	m, moved := n.Moved()
-	return moved && slices.ContainsFunc(etcdconf.ListenPorts(n.Env), func(p PortFact) bool {
+	return moved && slices.ContainsFunc(etcdconf.ListenPorts(n.Env), func(p etcdconf.PortFact) bool {
 		if p.Use != "peer" {
 			return false
 		}

@@ -25,12 +25,12 @@ type callLimits struct {
 }
 
 // callAgent sends a request to the agent on a node, which is uploaded if it is missing.
-func callAgent[R any](ctx context.Context, p *NodePrograms, conn remote.Conn, h Host, q protocol.Query[R], l callLimits) (response R, err error) {
+func callAgent[R any](ctx context.Context, p *NodePrograms, conn remote.Conn, h nodeops.Host, q protocol.Query[R], l callLimits) (response R, err error) {
 	if l.work == 0 {
 		l.work = l.timeout
 	}
 	args := protocol.Encode(q, protocol.Options{Version: protocol.Version, Timeout: l.work})
-	out, err := p.Run(ctx, conn, h, OnNode{Args: args, Limit: l.timeout, MaxOutput: l.maxOutput})
+	out, err := p.Run(ctx, conn, h, nodeops.OnNode{Args: args, Limit: l.timeout, MaxOutput: l.maxOutput})
 	if err != nil {
 		return response, err
 	}
@@ -41,14 +41,14 @@ func callAgent[R any](ctx context.Context, p *NodePrograms, conn remote.Conn, h 
 // reads it once; or with the node's own tools where that cannot run. It leaves nothing there; tag names the
 // folder in which those unpack. The error is for a node that cannot be asked, or has nothing that
 // reads the file; of a file that cannot be read, the answer says why.
-func (p *NodePrograms) InspectSnapshot(ctx context.Context, conn remote.Conn, h Host, file, tag string) (Snapshot, error) {
+func (p *NodePrograms) InspectSnapshot(ctx context.Context, conn remote.Conn, h nodeops.Host, file, tag string) (nodeops.Snapshot, error) {
 	s := nodeops.NewSnapshot(h.Facts.Node, file)
 	if err := script.CheckPath(file); err != nil {
 		return s, fmt.Errorf("inspecting %s: %w", file, err)
 	}
 	request := &protocol.Inspect{Target: protocol.Target{File: file, Root: h.Facts.Root}}
 	x, err := callAgent(ctx, p, conn, h, request, callLimits{timeout: nodeops.BulkTimeout})
-	if errors.Is(err, ErrNoProgram) {
+	if errors.Is(err, nodeops.ErrNoProgram) {
 		h.Facts.Versions.Own.Why = nodeops.ExplainError(err)
 		return h.InspectSnapshot(ctx, conn, file, tag)
 	}
@@ -77,13 +77,13 @@ func (p *NodePrograms) InspectSnapshot(ctx context.Context, conn remote.Conn, h 
 // NodePrograms brings novatui's own program to nodes and runs it there: for what a shell cannot do,
 // and what not every node has a tool for. Its methods may be called from several goroutines at once.
 type NodePrograms struct {
-	own   OwnProgram
+	own   nodeops.OwnProgram
 	mu    sync.Mutex
 	nodes map[string]*nodeProgram
 }
 
 // NewNodePrograms makes one for the nodes of a cluster.
-func NewNodePrograms(own OwnProgram) *NodePrograms {
+func NewNodePrograms(own nodeops.OwnProgram) *NodePrograms {
 	return &NodePrograms{own: own, nodes: map[string]*nodeProgram{}}
 }
 
@@ -118,14 +118,14 @@ func (p *NodePrograms) on(node string) *nodeProgram {
 
 // Bring makes sure that the program lies on a node and starts there, also as the tool that restores
 // and reads snapshots (OwnSnapshotTool).
-func (p *NodePrograms) Bring(ctx context.Context, conn remote.Conn, h Host) error {
-	_, err := p.ask(ctx, conn, h, "tool", OnNode{})
+func (p *NodePrograms) Bring(ctx context.Context, conn remote.Conn, h nodeops.Host) error {
+	_, err := p.ask(ctx, conn, h, "tool", nodeops.OnNode{})
 	return err
 }
 
 // Run makes sure that the program lies on a node, and runs it there: in one round trip where it does.
 // The answer is what it wrote to standard output.
-func (p *NodePrograms) Run(ctx context.Context, conn remote.Conn, h Host, do OnNode) ([]byte, error) {
+func (p *NodePrograms) Run(ctx context.Context, conn remote.Conn, h nodeops.Host, do nodeops.OnNode) ([]byte, error) {
 	do.Args = slices.Concat(do.Args, backupfile.LimitFlags())
 	if do.Input != nil {
 		return p.runWithInput(ctx, conn, h, do)
@@ -136,8 +136,8 @@ func (p *NodePrograms) Run(ctx context.Context, conn remote.Conn, h Host, do OnN
 }
 
 // runWithInput installs the agent first, because an upload needs standard input too.
-func (p *NodePrograms) runWithInput(ctx context.Context, conn remote.Conn, h Host, do OnNode) ([]byte, error) {
-	a, err := p.ask(ctx, conn, h, "look", OnNode{})
+func (p *NodePrograms) runWithInput(ctx context.Context, conn remote.Conn, h nodeops.Host, do nodeops.OnNode) ([]byte, error) {
+	a, err := p.ask(ctx, conn, h, "look", nodeops.OnNode{})
 	if err != nil {
 		return nil, err
 	}
@@ -160,24 +160,24 @@ func (p *NodePrograms) Equip(ctx context.Context, conns Conns, f Facts) Facts {
 
 // EquipAll is Equip for every node: for what no tool of etcd's does.
 func (p *NodePrograms) EquipAll(ctx context.Context, conns Conns, f Facts) Facts {
-	return p.equip(ctx, conns, f, func(ToolVersions) bool { return true })
+	return p.equip(ctx, conns, f, func(nodeops.ToolVersions) bool { return true })
 }
 
-func (p *NodePrograms) equip(ctx context.Context, conns Conns, f Facts, needs func(ToolVersions) bool) Facts {
+func (p *NodePrograms) equip(ctx context.Context, conns Conns, f Facts, needs func(nodeops.ToolVersions) bool) Facts {
 	f.Nodes = slices.Clone(f.Nodes)
-	remote.Each(f.Nodes, func(i int, n NodeFacts) error {
+	remote.Each(f.Nodes, func(i int, n nodeops.NodeFacts) error {
 		if !n.Reachable || !n.Platform.Diagnosed() || n.Versions.Own.Path != "" || !needs(n.Versions) {
 			return nil
 		}
 		own := &f.Nodes[i].Versions.Own
-		h := Host{Config: f.Config, Facts: n}
+		h := nodeops.Host{Config: f.Config, Facts: n}
 		_, facts, err := h.ChooseAgent(ctx, p.own)
 		if err == nil {
 			var conn remote.Conn
 			if conn, err = conns.Conn(ctx, n.Node); err == nil {
-				var a ProgramAnswer
+				var a nodeops.ProgramAnswer
 				on := p.on(n.Node)
-				if a, err = on.send(ctx, conn, h, facts, nodeops.CheckAgentCommand(h, "look", facts, on.known(), OnNode{}), nil); err == nil {
+				if a, err = on.send(ctx, conn, h, facts, nodeops.CheckAgentCommand(h, "look", facts, on.known(), nodeops.OnNode{}), nil); err == nil {
 					own.Path = nodeops.AgentEtcdutlPath(h, a.Lab)
 				}
 			}
@@ -192,10 +192,10 @@ func (p *NodePrograms) equip(ctx context.Context, conns Conns, f Facts, needs fu
 
 // ask looks for the program in one way or another (node-program.sh), and brings it where that is
 // not enough.
-func (p *NodePrograms) ask(ctx context.Context, conn remote.Conn, h Host, what string, do OnNode) (ProgramAnswer, error) {
+func (p *NodePrograms) ask(ctx context.Context, conn remote.Conn, h nodeops.Host, what string, do nodeops.OnNode) (nodeops.ProgramAnswer, error) {
 	agent, facts, err := h.ChooseAgent(ctx, p.own)
 	if err != nil {
-		return ProgramAnswer{}, err
+		return nodeops.ProgramAnswer{}, err
 	}
 	n := p.on(h.Facts.Node)
 	before := n.known()
@@ -221,7 +221,7 @@ func (p *NodePrograms) ask(ctx context.Context, conn remote.Conn, h Host, what s
 	return n.send(ctx, conn, h, facts, nodeops.UploadAgentCommand(h, facts, do), packed)
 }
 
-func (n *nodeProgram) send(ctx context.Context, conn remote.Conn, h Host, p ProgramFacts, c remote.Command, input []byte) (ProgramAnswer, error) {
+func (n *nodeProgram) send(ctx context.Context, conn remote.Conn, h nodeops.Host, p nodeops.ProgramFacts, c remote.Command, input []byte) (nodeops.ProgramAnswer, error) {
 	var s remote.Streams
 	if input != nil {
 		s = remote.Streams{Stdin: bytes.NewReader(input), Bulk: true}
@@ -230,7 +230,7 @@ func (n *nodeProgram) send(ctx context.Context, conn remote.Conn, h Host, p Prog
 	defer cancel()
 	res, err := conn.Run(ctx, c, s)
 	if err != nil {
-		return ProgramAnswer{}, fmt.Errorf("running novatui on %s: %w", h.Facts.Node, err)
+		return nodeops.ProgramAnswer{}, fmt.Errorf("running novatui on %s: %w", h.Facts.Node, err)
 	}
 	a, err := h.ReadProgram(p, c, res)
 	if a.There {

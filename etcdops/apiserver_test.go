@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -32,7 +33,7 @@ func TestSetAPIEtcd(t *testing.T) {
 		for _, quote := range []string{"", `"`, "'"} {
 			text := strings.Replace(apiManifest, "--etcd-servers=https://10.0.0.1:2379,https://10.0.0.2:2379", quote+"--etcd-servers=https://10.0.0.1:2379,https://10.0.0.2:2379"+quote, 1)
 			dir := tree(t, map[string]string{"etc/kubernetes/manifests/kube-apiserver.yaml": text})
-			h := Host{Facts: NodeFacts{Root: dir}}
+			h := nodeops.Host{Facts: nodeops.NodeFacts{Root: dir}}
 			in, held := filepath.Join(dir, "etc/kubernetes/manifests/kube-apiserver.yaml"), h.Plane().APIManifest()
 			run := func(c remote.Command, err error) int {
 				t.Helper()
@@ -87,11 +88,11 @@ func TestAPIEtcdIn(t *testing.T) {
 				text = strings.Replace(text, "2:2379\n", "2:2379'\n", 1)
 			}
 			dir := tree(t, map[string]string{"etc/kubernetes/manifests/kube-apiserver.yaml": text})
-			out, errOut, status := runScript(shell, "", "probe.sh", probeCommand(Config{}, remote.Node{Root: dir}, "MARK", nil, "").Argv[4:]...)
+			out, errOut, status := runScript(shell, "", "probe.sh", probeCommand(nodeops.Config{}, remote.Node{Root: dir}, "MARK", nil, "").Argv[4:]...)
 			if status != 0 {
 				t.Fatalf("%v: status %d, %s", shell, status, errOut)
 			}
-			n := NodeFacts{Root: dir}
+			n := nodeops.NodeFacts{Root: dir}
 			o := probeOutput{parts: splitProbe([]byte(out), "MARK")}
 			o.fillPlatform(&n)
 			if !slices.Equal(n.APIEtcd, want) || (n.APIEtcdIn != "") != own {

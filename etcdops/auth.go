@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -16,22 +17,22 @@ type AuthFacts struct {
 	// Enabled is true only where etcd was seen to check users.
 	Enabled bool `json:"enabled"`
 	// Client is the certificate that novatui and etcdctl show; of several, one without the root role.
-	Client AuthUser `json:"client,omitzero"`
+	Client nodeops.AuthUser `json:"client,omitzero"`
 	// Login is the user whose password the operator gave.
-	Login AuthUser `json:"login,omitzero"`
+	Login nodeops.AuthUser `json:"login,omitzero"`
 	// API are the API servers' certificates, one for each common name.
-	API []AuthUser `json:"api,omitempty"`
+	API []nodeops.AuthUser `json:"api,omitempty"`
 }
 
 // NeedsLogin reports whether the certificate alone is not enough for snapshots and membership changes.
 func (a AuthFacts) NeedsLogin() bool { return a.Enabled && a.Client.Access.Refused() }
 
 // LacksRoot reports whether neither the certificate nor the login was seen to have the root role, which is needed.
-func (a AuthFacts) LacksRoot() bool { return a.NeedsLogin() && a.Login.Access != AccessRoot }
+func (a AuthFacts) LacksRoot() bool { return a.NeedsLogin() && a.Login.Access != nodeops.AccessRoot }
 
 // APIDenied reports whether etcd refuses every API server certificate that was checked, so that Kubernetes cannot write.
 func (a AuthFacts) APIDenied() bool {
-	return len(a.API) > 0 && !slices.ContainsFunc(a.API, func(u AuthUser) bool { return !u.Access.Refused() })
+	return len(a.API) > 0 && !slices.ContainsFunc(a.API, func(u nodeops.AuthUser) bool { return !u.Access.Refused() })
 }
 
 // QuestionEtcdPassword is the kind of the question for an etcd user's password. Its subject is the user.
@@ -53,7 +54,7 @@ type Credentials struct {
 // WithPassword returns the credentials with a password, which is root's if they name no user.
 func (c Credentials) WithPassword(password string) Credentials {
 	if password != "" {
-		c.User, c.password = cmp.Or(c.User, RootUser), func() string { return password }
+		c.User, c.password = cmp.Or(c.User, nodeops.RootUser), func() string { return password }
 	}
 	return c
 }
@@ -96,7 +97,7 @@ func (l *Login) prompt(ctx context.Context, a AuthFacts) bool {
 		return false
 	}
 	l.mu.Lock()
-	given, again := l.given, l.prompts > 0 && a.Login.Access == AccessBadPassword
+	given, again := l.given, l.prompts > 0 && a.Login.Access == nodeops.AccessBadPassword
 	missing := given.password == nil && (given.PromptFirst || a.NeedsLogin())
 	ask := given.Prompt && l.prompts < maxPrompts && (missing || again)
 	if ask {
@@ -107,7 +108,7 @@ func (l *Login) prompt(ctx context.Context, a AuthFacts) bool {
 		return false
 	}
 	password, err := l.asker.Ask(ctx, remote.Question{
-		Kind: QuestionEtcdPassword, Node: "etcd", Host: "etcd", Subject: cmp.Or(given.User, RootUser), Again: again, Secret: true,
+		Kind: QuestionEtcdPassword, Node: "etcd", Host: "etcd", Subject: cmp.Or(given.User, nodeops.RootUser), Again: again, Secret: true,
 	})
 	l.mu.Lock()
 	defer l.mu.Unlock()

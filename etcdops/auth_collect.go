@@ -16,7 +16,7 @@ func (c *Collector) UseLogin(l *Login) { c.login = l }
 
 // askedNode is a node whose etcd responded, if only with a refusal.
 type askedNode struct {
-	NodeFacts
+	nodeops.NodeFacts
 	client *endpoint
 	state  nodeState
 }
@@ -38,28 +38,28 @@ func (p *clientPool) listAsked(f *Facts) []askedNode {
 // fillAuth finds out whether etcd checks users, and what each user may do.
 func (p *clientPool) fillAuth(ctx context.Context, f *Facts, login *Login) {
 	user, _ := login.credentials()
-	f.Auth = AuthFacts{Login: AuthUser{Name: remote.Clean(user)}}
+	f.Auth = AuthFacts{Login: nodeops.AuthUser{Name: remote.Clean(user)}}
 	asked := p.listAsked(f)
 	if f.Auth.Enabled = detectAuth(ctx, f, asked); !f.Auth.Enabled {
 		return
 	}
-	clients := make([]AuthUser, len(asked))
+	clients := make([]nodeops.AuthUser, len(asked))
 	remote.Each(asked, func(i int, n askedNode) error {
-		cert, _ := nodeops.FindCert(Host{Facts: n.NodeFacts}, cmp.Or(n.ClientUse, "client"))
+		cert, _ := nodeops.FindCert(nodeops.Host{Facts: n.NodeFacts}, cmp.Or(n.ClientUse, "client"))
 		clients[i] = nodeops.ParseCertUser(n.Node, cert)
 		clients[i].Access = n.client.checkRoot(withCertificateOnly(ctx), n.state.limit)
 		return nil
 	})
-	weakest := max(0, slices.IndexFunc(clients, func(u AuthUser) bool { return u.Access.Refused() }))
+	weakest := max(0, slices.IndexFunc(clients, func(u nodeops.AuthUser) bool { return u.Access.Refused() }))
 	f.Auth.Client = clients[weakest]
 	if n := asked[weakest]; user != "" && f.Auth.NeedsLogin() {
 		f.Auth.Login.Node, f.Auth.Login.Access = n.Node, n.checkLogin(ctx)
 	}
 	login.setNeeded(f.Auth.NeedsLogin())
 	for _, n := range asked {
-		cert, found := nodeops.FindCert(Host{Facts: n.NodeFacts}, "api")
+		cert, found := nodeops.FindCert(nodeops.Host{Facts: n.NodeFacts}, "api")
 		api := nodeops.ParseCertUser(n.Node, cert)
-		if !found || cert.Key == "" || slices.ContainsFunc(f.Auth.API, func(u AuthUser) bool { return u.Name == api.Name }) {
+		if !found || cert.Key == "" || slices.ContainsFunc(f.Auth.API, func(u nodeops.AuthUser) bool { return u.Name == api.Name }) {
 			continue
 		}
 		if api.Access = p.checkAPI(ctx, n, cert); api.Access != "" {
@@ -81,8 +81,8 @@ func detectAuth(ctx context.Context, f *Facts, asked []askedNode) bool {
 		return false
 	}
 	via := asked[healthy]
-	troubled := slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool {
-		_, hasAPI := nodeops.FindCert(Host{Facts: n}, "api")
+	troubled := slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
+		_, hasAPI := nodeops.FindCert(nodeops.Host{Facts: n}, "api")
 		e := n.Endpoint
 		return !e.Healthy || len(e.Alarms) > 0 || e.Hash != via.Endpoint.Hash || e.ClusterID != via.Endpoint.ClusterID || hasAPI && !n.Readyz.OK
 	})
@@ -90,11 +90,11 @@ func detectAuth(ctx context.Context, f *Facts, asked []askedNode) bool {
 }
 
 // checkLogin returns the access of the operator's user, or "" if etcd cannot log anybody in, as without quorum.
-func (n askedNode) checkLogin(ctx context.Context) Access {
+func (n askedNode) checkLogin(ctx context.Context) nodeops.Access {
 	access := n.client.checkRoot(ctx, n.state.limit)
 	switch g := n.client.currentGrant(); {
 	case g.rejected:
-		return AccessBadPassword
+		return nodeops.AccessBadPassword
 	case g.token == "":
 		return ""
 	}
@@ -102,7 +102,7 @@ func (n askedNode) checkLogin(ctx context.Context) Access {
 }
 
 // checkAPI asks etcd with the API server's certificate, whose private key is read for this alone.
-func (p *clientPool) checkAPI(ctx context.Context, n askedNode, cert CertFacts) Access {
+func (p *clientPool) checkAPI(ctx context.Context, n askedNode, cert nodeops.CertFacts) nodeops.Access {
 	conn, err := p.conns.Conn(ctx, n.Node)
 	if err != nil {
 		return ""
@@ -117,7 +117,7 @@ func (p *clientPool) checkAPI(ctx context.Context, n askedNode, cert CertFacts) 
 		return ""
 	}
 	defer e.close()
-	if access := e.checkRoot(ctx, n.state.limit); access != AccessDenied {
+	if access := e.checkRoot(ctx, n.state.limit); access != nodeops.AccessDenied {
 		return access
 	}
 	return e.checkKeys(ctx, n.state.limit, n.Platform.Traits().Registry)
@@ -128,7 +128,7 @@ func (a AuthFacts) ExplainLack() msg.Msg {
 	switch {
 	case a.Login.Name == "":
 		return a.Client.Refusal()
-	case a.Login.Access == AccessBadPassword:
+	case a.Login.Access == nodeops.AccessBadPassword:
 		return msg.M("auth.login.bad-password", "user", a.Login.Name)
 	case a.Login.Access == "":
 		return msg.M("auth.login.unchecked", "user", a.Login.Name)

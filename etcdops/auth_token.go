@@ -12,19 +12,21 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
+
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // refusalOf returns why etcd's authentication refused a request, or "" for any other outcome. It compares texts because
 // the maintenance API of etcd 3.4 and 3.5 returns the auth package's errors without a gRPC code.
-func refusalOf(err error) Access {
+func refusalOf(err error) nodeops.Access {
 	if err == nil {
 		return ""
 	}
-	for text, access := range map[string]Access{
-		"etcdserver: permission denied": AccessDenied, "auth: permission denied": AccessDenied,
-		"etcdserver: user name not found": AccessNoUser, "auth: user not found": AccessNoUser,
-		"etcdserver: user name is empty": AccessAnonymous, "auth: user name is empty": AccessAnonymous,
-		"etcdserver: authentication failed": AccessBadPassword, "auth: authentication failed": AccessBadPassword,
+	for text, access := range map[string]nodeops.Access{
+		"etcdserver: permission denied": nodeops.AccessDenied, "auth: permission denied": nodeops.AccessDenied,
+		"etcdserver: user name not found": nodeops.AccessNoUser, "auth: user not found": nodeops.AccessNoUser,
+		"etcdserver: user name is empty": nodeops.AccessAnonymous, "auth: user name is empty": nodeops.AccessAnonymous,
+		"etcdserver: authentication failed": nodeops.AccessBadPassword, "auth: authentication failed": nodeops.AccessBadPassword,
 	} {
 		if strings.Contains(err.Error(), text) {
 			return access
@@ -110,7 +112,7 @@ func (e *endpoint) renewToken(ctx context.Context, stale string) string {
 	} else if voter := e.login.lastVoter(); voter != nil && strings.Contains(err.Error(), "not supported for learner") {
 		token, err = voter.authenticate(ctx, user, password)
 	}
-	e.setGrant(grant{token: token, rejected: refusalOf(err) == AccessBadPassword})
+	e.setGrant(grant{token: token, rejected: refusalOf(err) == nodeops.AccessBadPassword})
 	return token
 }
 
@@ -131,20 +133,20 @@ func (e *endpoint) checksUsers(ctx context.Context, limit time.Duration) bool {
 }
 
 // checkRoot returns AccessRoot or the refusal. The hash of a future revision needs the root role, no quorum and no work.
-func (e *endpoint) checkRoot(ctx context.Context, limit time.Duration) Access {
+func (e *endpoint) checkRoot(ctx context.Context, limit time.Duration) nodeops.Access {
 	err := e.call(ctx, limit, func(ctx context.Context) error {
 		_, err := e.maintenance.HashKV(ctx, e.url, math.MaxInt64)
 		return err
 	})
 	if err == nil || errors.Is(err, rpctypes.ErrFutureRev) {
-		return AccessRoot
+		return nodeops.AccessRoot
 	}
 	return refusalOf(err)
 }
 
 // checkKeys returns whether the user may read and write the keys below a prefix. etcd checks the permissions of both
 // branches of a transaction, and the condition is never true, so no key changes.
-func (e *endpoint) checkKeys(ctx context.Context, limit time.Duration, prefix string) Access {
+func (e *endpoint) checkKeys(ctx context.Context, limit time.Duration, prefix string) nodeops.Access {
 	key := prefix + "/configmaps/default/novatui-permission-check"
 	err := e.call(ctx, limit, func(ctx context.Context) error {
 		if _, err := e.kv.Get(ctx, key, clientv3.WithCountOnly(), clientv3.WithSerializable()); err != nil {
@@ -154,7 +156,7 @@ func (e *endpoint) checkKeys(ctx context.Context, limit time.Duration, prefix st
 		return err
 	})
 	if err == nil {
-		return AccessWrite
+		return nodeops.AccessWrite
 	}
 	return refusalOf(err)
 }

@@ -1,15 +1,19 @@
 package etcdops
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/novatui/novatui/etcdops/nodeops"
+)
 
 // IsBlank reports whether the nodes look newly installed: at least one was probed, and none of those has more of etcd
 // than its package brings.
 func (f Facts) IsBlank() bool {
-	return slices.ContainsFunc(f.Nodes, f.isBlankNode) && (f.Platform() == PlatformNone || !f.Platform().Foreign()) &&
-		!slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool { return !f.isBlankNode(n) && (n.Endpoint.Answers || !n.Silent()) })
+	return slices.ContainsFunc(f.Nodes, f.isBlankNode) && (f.Platform() == nodeops.PlatformNone || !f.Platform().Foreign()) &&
+		!slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return !f.isBlankNode(n) && (n.Endpoint.Answers || !n.Silent()) })
 }
 
-func (f Facts) isBlankNode(n NodeFacts) bool {
+func (f Facts) isBlankNode(n nodeops.NodeFacts) bool {
 	switch {
 	case !n.Unconfigured():
 		return n.Bare() && !n.Endpoint.Answers

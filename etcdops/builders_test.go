@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/test/testkit/labtest"
@@ -17,9 +18,9 @@ import (
 // The builders, used on real etcd in the order in which the procedures use
 // them. What needs systemd is tested with the lab.
 
-func hosts(t testing.TB, f Facts) map[string]Host {
+func hosts(t testing.TB, f Facts) map[string]nodeops.Host {
 	t.Helper()
-	m := map[string]Host{}
+	m := map[string]nodeops.Host{}
 	for _, n := range f.Nodes {
 		h, err := f.Host(n.Node)
 		if err != nil {
@@ -45,14 +46,14 @@ func TestRestoreWithTheBuilders(t *testing.T) {
 	h := hs["master-1"]
 
 	// A backup with the vendor's name; inspected plain and as an archive.
-	name := SnapshotName{
+	name := nodeops.SnapshotName{
 		NovaVersion: "5.1.1", KubernetesVersion: "1.27.11", TakenAt: time.Date(2024, 6, 14, 8, 15, 38, 0, time.UTC),
 	}.String()
 	snapshot := h.Path("/tmp/" + name)
 	cmd, err := h.Etcdctl().SnapshotSave(snapshot)
 	c.run("master-1", cmd, err)
 	s, err := h.InspectSnapshot(t.Context(), c.conns["master-1"], snapshot, tag)
-	if err != nil || s.Error != "" || s.Hash != HashOK || s.Revision != 21 || s.TotalKeys != 20 || s.SHA256 != s.ContentSHA256 {
+	if err != nil || s.Error != "" || s.Hash != nodeops.HashOK || s.Revision != 21 || s.TotalKeys != 20 || s.SHA256 != s.ContentSHA256 {
 		t.Fatalf("inspected %+v, %v", s, err)
 	}
 	if again, err := h.InspectSnapshot(t.Context(), c.conns["master-1"], snapshot, tag); err != nil || again.SHA256 != s.SHA256 {
@@ -60,7 +61,7 @@ func TestRestoreWithTheBuilders(t *testing.T) {
 	}
 	archive(t, snapshot+".tar.gz", entry{"opt/backup/" + name, '0', read(t, snapshot)})
 	packed, err := h.InspectSnapshot(t.Context(), c.conns["master-1"], snapshot+".tar.gz", tag)
-	if err != nil || packed.Error != "" || packed.Hash != HashOK || packed.ContentSHA256 != s.SHA256 || packed.SHA256 == s.SHA256 {
+	if err != nil || packed.Error != "" || packed.Hash != nodeops.HashOK || packed.ContentSHA256 != s.SHA256 || packed.SHA256 == s.SHA256 {
 		t.Fatalf("inspected %+v, %v", packed, err)
 	}
 	if left, err := filepath.Glob(h.RunDir("*-look")); err != nil || len(left) > 0 {
@@ -69,7 +70,7 @@ func TestRestoreWithTheBuilders(t *testing.T) {
 	bad := []byte(read(t, snapshot))
 	bad[len(bad)/2] ^= 1
 	write(t, h.Path("/tmp/bad.db"), string(bad))
-	if b, err := h.InspectSnapshot(t.Context(), c.conns["master-1"], h.Path("/tmp/bad.db"), tag); err != nil || b.Hash != HashBad {
+	if b, err := h.InspectSnapshot(t.Context(), c.conns["master-1"], h.Path("/tmp/bad.db"), tag); err != nil || b.Hash != nodeops.HashBad {
 		t.Errorf("a flipped bit: %+v, %v", b, err)
 	}
 	if f := c.collect(); len(f.Nodes[0].Snapshots) != 3 || len(f.Nodes[0].Runs) != 0 {
@@ -95,7 +96,7 @@ func TestRestoreWithTheBuilders(t *testing.T) {
 		}
 		cmd, err = h.MoveAside(h.Facts.Data, tag)
 		c.run(n.Name, cmd, err)
-		restore := Restore{
+		restore := nodeops.Restore{
 			Snapshot: file, Name: h.Facts.Env.Name(), PeerURLs: h.Facts.Env.PeerURLs(),
 			InitialCluster: h.Facts.Env.InitialCluster(), Token: "k8s_etcd-" + tag, Bump: DefaultBump, Tag: tag,
 		}
@@ -176,7 +177,7 @@ func TestRestoreKeepsAFailedTry(t *testing.T) {
 	h := hosts(t, c.collect())["master-1"]
 	c.kill("master-1")
 	write(t, h.Path("/tmp/no.db"), strings.Repeat("x", 1024))
-	cmd, err := h.RestoreSnapshot(Restore{
+	cmd, err := h.RestoreSnapshot(nodeops.Restore{
 		Snapshot: h.Path("/tmp/no.db"), Name: "etcd1", PeerURLs: h.Facts.Env.PeerURLs(),
 		InitialCluster: h.Facts.Env.InitialCluster(), Token: "t", Tag: "t",
 	})

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/novatui/novatui/etcdops/data/raftlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // A member that was removed hears so from every member of its cluster, and stops itself (etcd
@@ -56,7 +57,7 @@ const (
 // Bury gives the log the id of an old cluster and lets it say that each of that one's members
 // was added and removed again: this is how etcd remembers who was removed. The result is in
 // octal, as printf takes it. All members of the new cluster must get it.
-func (l RestoredLog) Bury(clusterID string, old []Member) ([LogParts]string, error) {
+func (l RestoredLog) Bury(clusterID string, old []nodeops.Member) ([LogParts]string, error) {
 	var parts [LogParts]string
 	id, err := strconv.ParseUint(clusterID, 16, 64)
 	if err != nil {
@@ -124,7 +125,7 @@ func (w *logWriter) record(kind int64, data []byte) {
 
 // removal writes the two entries of a member that joined and was removed. Its address does not
 // matter: nobody calls it in between.
-func (w *logWriter) removal(m Member, term uint64, index *uint64) {
+func (w *logWriter) removal(m nodeops.Member, term uint64, index *uint64) {
 	id, err := strconv.ParseUint(m.ID, 16, 64)
 	w.err = cmp.Or(w.err, err)
 	context, err := json.Marshal(map[string]any{"id": id, "peerURLs": []string{"http://127.0.0.1:1"}})

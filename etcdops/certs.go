@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 // identity is what a TLS client on the node would use.
@@ -53,28 +54,28 @@ const CertSoon = 30 * 24 * time.Hour
 // certClock is the moment by which the certificates of a node are judged: the earlier one of
 // its own clock and of the operator's. Where only one of them says that a certificate has
 // expired, that clock may be wrong, and a new certificate would not help.
-func (f Facts) certClock(n NodeFacts) time.Time {
+func (f Facts) certClock(n nodeops.NodeFacts) time.Time {
 	return f.CollectedAt.Add(time.Duration(min(n.Host.SkewMillis, 0)) * time.Millisecond)
 }
 
 // DueCerts lists the certificates of a node that have expired or will within CertSoon, each
 // file once, the first to end first: those that etcd, etcdctl and the API server show to
 // others. An authority is none of them.
-func (f Facts) DueCerts(n NodeFacts) []CertFacts {
-	var due []CertFacts
+func (f Facts) DueCerts(n nodeops.NodeFacts) []nodeops.CertFacts {
+	var due []nodeops.CertFacts
 	now := f.certClock(n)
 	for _, c := range n.Certs {
-		known := slices.ContainsFunc(due, func(d CertFacts) bool { return d.Path == c.Path })
+		known := slices.ContainsFunc(due, func(d nodeops.CertFacts) bool { return d.Path == c.Path })
 		if !known && !nodeops.IsCA(c.Use) && !c.NotAfter.IsZero() && c.NotAfter.Sub(now) < CertSoon {
 			due = append(due, c)
 		}
 	}
-	slices.SortStableFunc(due, func(a, b CertFacts) int { return a.NotAfter.Compare(b.NotAfter) })
+	slices.SortStableFunc(due, func(a, b nodeops.CertFacts) int { return a.NotAfter.Compare(b.NotAfter) })
 	return due
 }
 
 // Expired reports whether a certificate of a node has ended.
-func (f Facts) Expired(n NodeFacts, c CertFacts) bool {
+func (f Facts) Expired(n nodeops.NodeFacts, c nodeops.CertFacts) bool {
 	return !c.NotAfter.IsZero() && f.certClock(n).After(c.NotAfter)
 }
 
@@ -82,12 +83,12 @@ func (f Facts) Expired(n NodeFacts, c CertFacts) bool {
 // it leaves this package only inside a tls.Config.
 type secret []byte
 
-func (secret) String() string { return Masked }
+func (secret) String() string { return etcdconf.Masked }
 
-func (secret) GoString() string { return Masked }
+func (secret) GoString() string { return etcdconf.Masked }
 
-func (secret) Format(s fmt.State, _ rune) { _, _ = s.Write([]byte(Masked)) }
+func (secret) Format(s fmt.State, _ rune) { _, _ = s.Write([]byte(etcdconf.Masked)) }
 
-func (secret) MarshalJSON() ([]byte, error) { return []byte(`"` + Masked + `"`), nil }
+func (secret) MarshalJSON() ([]byte, error) { return []byte(`"` + etcdconf.Masked + `"`), nil }
 
-func (secret) MarshalText() ([]byte, error) { return []byte(Masked), nil }
+func (secret) MarshalText() ([]byte, error) { return []byte(etcdconf.Masked), nil }

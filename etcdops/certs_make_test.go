@@ -10,13 +10,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
 
 // certNode is a node whose etcd has an expired certificate, with the authority's key beside the
 // authority's certificate.
-func certNode(t *testing.T) (Host, Facts) {
+func certNode(t *testing.T) (nodeops.Host, Facts) {
 	t.Helper()
 	if _, err := exec.LookPath("openssl"); err != nil {
 		t.Skip("without openssl no certificate is made")
@@ -33,14 +34,14 @@ func certNode(t *testing.T) (Host, Facts) {
 	write(t, dir+"/etcd.env", "ETCD_CERT_FILE="+dir+"/member-master-1.pem\nETCD_KEY_FILE="+dir+"/member-master-1-key.pem\n"+
 		"ETCD_PEER_CERT_FILE="+dir+"/member-master-1.pem\nETCD_PEER_KEY_FILE="+dir+"/member-master-1-key.pem\n"+
 		"ETCD_TRUSTED_CA_FILE="+dir+"/ca.pem\nETCD_PEER_TRUSTED_CA_FILE="+dir+"/ca.pem\n")
-	cmd := probeCommand(Config{EnvFile: "/etcd.env", BinDir: "/opt"}, remote.Node{Root: dir}, "MARK", nil, "")
+	cmd := probeCommand(nodeops.Config{EnvFile: "/etcd.env", BinDir: "/opt"}, remote.Node{Root: dir}, "MARK", nil, "")
 	out, errOut, status := runScript(shells(t)[0], "", "probe.sh", cmd.Argv[4:]...)
 	if status != 0 {
 		t.Fatalf("status %d, %s", status, errOut)
 	}
-	n := NodeFacts{Node: "master-1", Root: dir, Reachable: true}
-	probeOutput{parts: splitProbe([]byte(out), "MARK"), sent: time.Now(), first: time.Now(), complete: true}.fill(&n, Config{})
-	f := Facts{Nodes: []NodeFacts{n}}
+	n := nodeops.NodeFacts{Node: "master-1", Root: dir, Reachable: true}
+	probeOutput{parts: splitProbe([]byte(out), "MARK"), sent: time.Now(), first: time.Now(), complete: true}.fill(&n, nodeops.Config{})
+	f := Facts{Nodes: []nodeops.NodeFacts{n}}
 	h, err := f.Host("master-1")
 	if err != nil {
 		t.Fatal(err)
@@ -63,7 +64,7 @@ func runs(t *testing.T, shell []string, c remote.Command, err error, want int) s
 }
 
 // makes makes a certificate as a run does.
-func makes(t *testing.T, shell []string, f Facts, h Host, s CertSpec, tag string) {
+func makes(t *testing.T, shell []string, f Facts, h nodeops.Host, s nodeops.CertSpec, tag string) {
 	t.Helper()
 	signer, a, ok := f.AuthorityFor("master-1", s.Use)
 	if !ok || signer != "master-1" || a.N != 2 {
@@ -71,13 +72,13 @@ func makes(t *testing.T, shell []string, f Facts, h Host, s CertSpec, tag string
 	}
 	ask, err := h.Certs().Request(s, tag)
 	runs(t, shell, ask, err, 0)
-	request, readErr := ReadRequest([]byte(read(t, h.Certs().Dir(tag)+"/"+s.RequestFile())))
+	request, readErr := nodeops.ReadRequest([]byte(read(t, h.Certs().Dir(tag)+"/"+s.RequestFile())))
 	if readErr != nil {
 		t.Fatal(readErr)
 	}
 	sign, err := h.Certs().Sign(a, s, "master-1", request, tag)
 	runs(t, shell, sign, err, 0)
-	certificate, readErr := ReadCertificate([]byte(read(t, h.Certs().SignedFile(s, "master-1", tag))))
+	certificate, readErr := nodeops.ReadCertificate([]byte(read(t, h.Certs().SignedFile(s, "master-1", tag))))
 	if readErr != nil {
 		t.Fatal(readErr)
 	}
@@ -89,7 +90,7 @@ func makes(t *testing.T, shell []string, f Facts, h Host, s CertSpec, tag string
 	}
 }
 
-func lies(t *testing.T, shell []string, h Host, s CertSpec) CertFacts {
+func lies(t *testing.T, shell []string, h nodeops.Host, s nodeops.CertSpec) nodeops.CertFacts {
 	t.Helper()
 	show, err := h.Certs().Show(s)
 	return s.ReadCert([]byte(runs(t, shell, show, err, 0)))
@@ -139,7 +140,7 @@ func TestCertificateForAnotherMachine(t *testing.T) {
 		s = s.Renamed(map[string]string{"127.0.0.1": "10.1.2.3"})
 		s.Path, s.Key, s.Valid = dir+"/m.pem", dir+"/m-key.pem", 100*365*24*time.Hour
 		s.Subject, s.SANs = []string{"O=a/b + \\ ü", "CN=etcd"}, append(s.SANs, "fd00::1", "*.nova.internal")
-		s.Owner, s.KeyOwner = Owner{User: me, Group: group, Mode: "0644"}, Owner{User: me, Group: group, Mode: "0600"}
+		s.Owner, s.KeyOwner = nodeops.Owner{User: me, Group: group, Mode: "0644"}, nodeops.Owner{User: me, Group: group, Mode: "0600"}
 		makes(t, shell, f, h, s, "tag")
 		c := lies(t, shell, h, s)
 		if !s.Fits(c) || !slices.Equal(c.Name, s.Subject) || !slices.Contains(c.SANs, "10.1.2.3") || slices.Contains(c.SANs, "127.0.0.1") {
@@ -176,13 +177,13 @@ func TestCertificateOfOthersIsRefused(t *testing.T) {
 	// Signed by an authority that nobody trusts.
 	ask, err := h.Certs().Request(s, "tag")
 	runs(t, shell, ask, err, 0)
-	request, _ := ReadRequest([]byte(read(t, h.Certs().Dir("tag")+"/"+s.RequestFile())))
+	request, _ := nodeops.ReadRequest([]byte(read(t, h.Certs().Dir("tag")+"/"+s.RequestFile())))
 	write(t, h.Facts.Root+"/foreign-key.pem", foreign.KeyPEM)
 	write(t, h.Facts.Root+"/foreign-ca.pem", foreign.PEM)
-	a := AuthorityFacts{Key: h.Facts.Root + "/foreign-key.pem", CA: h.Facts.Root + "/foreign-ca.pem", N: 1, NotAfter: time.Now().Add(time.Hour)}
+	a := nodeops.AuthorityFacts{Key: h.Facts.Root + "/foreign-key.pem", CA: h.Facts.Root + "/foreign-ca.pem", N: 1, NotAfter: time.Now().Add(time.Hour)}
 	sign, err := h.Certs().Sign(a, s, "master-1", request, "tag")
 	runs(t, shell, sign, err, 0)
-	certificate, _ := ReadCertificate([]byte(read(t, h.Certs().SignedFile(s, "master-1", "tag"))))
+	certificate, _ := nodeops.ReadCertificate([]byte(read(t, h.Certs().SignedFile(s, "master-1", "tag"))))
 	place, err := h.Certs().Place(s, certificate, "tag")
 	if said := runs(t, shell, place, err, script.Refused); read(t, s.Path) != old || !strings.Contains(said, "not valid on this node") {
 		t.Errorf("it was put in place: %s", said)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // Claim says whether something works. Only what was observed is working or failing.
@@ -161,7 +162,7 @@ func (n KubernetesNode) LayerLabel(l Layer) msg.Msg {
 	case n.Layers[l] == "":
 		return msg.Raw("-")
 	case l == LayerEtcd && n.LacksQuorum:
-		return msg.M("state." + string(StateNoQuorum))
+		return msg.M("state." + string(nodeops.StateNoQuorum))
 	case l == n.BrokenLayer:
 		return msg.M("plane.claim.lowest")
 	}

@@ -7,11 +7,13 @@ import (
 	"net"
 	"sync"
 	"time"
+
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // clientPool keeps the connections to the members' etcd, and what the last probe of each node found for opening them.
 type clientPool struct {
-	cfg   Config
+	cfg   nodeops.Config
 	conns Conns
 
 	mu    sync.Mutex
@@ -118,8 +120,8 @@ func (p *clientPool) dialFrom(node string) dialFunc {
 }
 
 // endpointOf is the connection to the etcd of a node. It needs a Collect before it.
-func (p *clientPool) endpointOf(n NodeFacts) (*endpoint, error) {
-	url := Host{Config: p.cfg, Facts: n}.ClientURL()
+func (p *clientPool) endpointOf(n nodeops.NodeFacts) (*endpoint, error) {
+	url := nodeops.Host{Config: p.cfg, Facts: n}.ClientURL()
 	if _, ok := p.state(n.Node); !ok || url == "" {
 		return nil, fmt.Errorf("no information about etcd on %s", n.Node)
 	}

@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit"
 )
 
@@ -48,7 +49,7 @@ func TestArchiveUnpacksOnANewNode(t *testing.T) {
 	testkit.Must(t, os.Chown(old.dir+"/etc/ssl/etcd/ssl", owner, -1))
 	out, errOut, status := runScript(shells(t)[0], "", "archive.sh", old.dir, "etcd.service",
 		old.dir+"/etc/ssl/etcd/ssl/member.pem", old.dir+"/opt/secrets/enc.yaml", old.dir+"/etc/kubernetes/pki/etcd/ca.key")
-	if err := ParseArchived([]byte(errOut)).CheckArchive(strings.NewReader(out)); status != 0 || err != nil {
+	if err := nodeops.ParseArchived([]byte(errOut)).CheckArchive(strings.NewReader(out)); status != 0 || err != nil {
 		t.Fatalf("status %d, %v\n%s", status, err, errOut)
 	}
 	archive := filepath.Join(t.TempDir(), "files.tar.gz")

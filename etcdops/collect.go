@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/network/netprobe"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/etcdops/starvault"
 	"github.com/novatui/novatui/remote"
@@ -49,7 +50,7 @@ const askTimeout = 2 * time.Second
 const hashTimeout = 10 * time.Second
 
 // NewCollector makes a Collector; nothing is asked before Collect.
-func NewCollector(cfg Config, nodes []remote.Node, conns Conns) *Collector {
+func NewCollector(cfg nodeops.Config, nodes []remote.Node, conns Conns) *Collector {
 	access := &nodeAccess{cfg: cfg, conns: conns}
 	clients := &clientPool{cfg: cfg, conns: conns, known: map[string]nodeState{}, open: map[route]*endpoint{}}
 	reader := copyReader{access: access, clients: clients, local: &localFiles{}}
@@ -92,7 +93,7 @@ func (c *Collector) collect(ctx context.Context, probes planeProbes) (Facts, err
 	if len(c.nodes) == 0 {
 		return Facts{}, errors.New("collecting facts: no nodes")
 	}
-	f := Facts{Config: c.access.cfg, CollectedAt: time.Now(), Nodes: make([]NodeFacts, len(c.nodes))}
+	f := Facts{Config: c.access.cfg, CollectedAt: time.Now(), Nodes: make([]nodeops.NodeFacts, len(c.nodes))}
 	answers := make([]answer, len(c.nodes))
 	progress := &collectProgress{began: f.CollectedAt}
 	c.progress.Store(progress)
@@ -197,7 +198,7 @@ func (c *Collector) finish(ctx context.Context, f *Facts, answers []answer, errs
 	adoptAlarms(f)
 }
 
-func (c *Collector) nodeName(i int, n NodeFacts) (name, address string) {
+func (c *Collector) nodeName(i int, n nodeops.NodeFacts) (name, address string) {
 	if n.Node != "" || i >= len(c.nodes) {
 		return n.Node, n.Address
 	}
@@ -205,8 +206,8 @@ func (c *Collector) nodeName(i int, n NodeFacts) (name, address string) {
 }
 
 // collectNode connects to a node, and runs beside on that connection while it collects the facts about etcd.
-func (c *Collector) collectNode(ctx context.Context, node remote.Node, beside func(remote.Conn)) (n NodeFacts, a answer) {
-	n = NodeFacts{Node: node.Name, Address: node.Address, Root: node.Root}
+func (c *Collector) collectNode(ctx context.Context, node remote.Node, beside func(remote.Conn)) (n nodeops.NodeFacts, a answer) {
+	n = nodeops.NodeFacts{Node: node.Name, Address: node.Address, Root: node.Root}
 	conn, err := c.access.conns.Conn(ctx, node.Name)
 	if err != nil {
 		n.ErrorKind, n.Error = remote.FailureOf(err), remote.Clean(err.Error())
@@ -223,7 +224,7 @@ func (c *Collector) collectNode(ctx context.Context, node remote.Node, beside fu
 }
 
 // probeNode probes a node and asks its etcd.
-func (c *Collector) probeNode(ctx context.Context, conn remote.Conn, n NodeFacts) (NodeFacts, answer) {
+func (c *Collector) probeNode(ctx context.Context, conn remote.Conn, n nodeops.NodeFacts) (nodeops.NodeFacts, answer) {
 	out, m, err := c.look(ctx, conn, &n)
 	if err != nil {
 		n.ErrorKind, n.Error = remote.FailureOf(err), remote.Clean(err.Error())
@@ -236,7 +237,7 @@ func (c *Collector) probeNode(ctx context.Context, conn remote.Conn, n NodeFacts
 	m.client.login = c.login
 	s := c.clients.remember(n.Node, m, out.first.Sub(out.sent))
 	var a answer
-	var ready ReadyzFacts
+	var ready nodeops.ReadyzFacts
 	taken, probed := false, n
 	remote.Each([]func(){
 		func() { a = c.clients.askNode(ctx, &n, s) },
@@ -257,7 +258,7 @@ func (c *Collector) probeNode(ctx context.Context, conn remote.Conn, n NodeFacts
 
 // look runs the probe on a node. Where etcd's settings do not all stand in its env file, the probe has to
 // be told where the data and the certificates are: it runs again, once in a session.
-func (c *Collector) look(ctx context.Context, conn remote.Conn, n *NodeFacts) (out probeOutput, m material, err error) {
+func (c *Collector) look(ctx context.Context, conn remote.Conn, n *nodeops.NodeFacts) (out probeOutput, m material, err error) {
 	known, _ := c.clients.state(n.Node)
 	empty, given, tools := *n, known.material.given, known.material.tools
 	if tools == nil {

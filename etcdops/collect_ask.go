@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -20,8 +21,8 @@ import (
 // askAs is the identity with which etcd is asked: that of etcdctl or, where it has expired or is for
 // servers only, another one that lies on the node, whose use is told: the API server's for etcd,
 // then a tool's, then the member's own. A certificate that cannot ask must not make a cluster look dead.
-func askAs(ctx context.Context, conn remote.Conn, n NodeFacts, m material) (as identity, use string) {
-	h, now := Host{Facts: n}, m.now()
+func askAs(ctx context.Context, conn remote.Conn, n nodeops.NodeFacts, m material) (as identity, use string) {
+	h, now := nodeops.Host{Facts: n}, m.now()
 	if client, _ := nodeops.FindCert(h, "client"); client.NotAfter.IsZero() || isUsableAt(client, now) {
 		return m.client, ""
 	}
@@ -38,19 +39,19 @@ func askAs(ctx context.Context, conn remote.Conn, n NodeFacts, m material) (as i
 }
 
 // isUsableAt reports whether a client can show a certificate at a moment.
-func isUsableAt(c CertFacts, at time.Time) bool {
+func isUsableAt(c nodeops.CertFacts, at time.Time) bool {
 	return !at.Before(c.NotBefore) && at.Before(c.NotAfter) && (len(c.Usages) == 0 || slices.Contains(c.Usages, "client"))
 }
 
 // askNode queries the etcd of a node, and stores the result in the node's facts.
-func (p *clientPool) askNode(ctx context.Context, n *NodeFacts, s nodeState) answer {
-	urls := Host{Config: p.cfg, Facts: *n}.ClientURLs()
+func (p *clientPool) askNode(ctx context.Context, n *nodeops.NodeFacts, s nodeState) answer {
+	urls := nodeops.Host{Config: p.cfg, Facts: *n}.ClientURLs()
 	if len(urls) == 0 {
-		n.Endpoint = EndpointFacts{Error: "no client URL is configured"}
+		n.Endpoint = nodeops.EndpointFacts{Error: "no client URL is configured"}
 		return answer{}
 	}
 	if m, moved := n.Moved(); moved { // whoever answers there is another one
-		n.Endpoint = EndpointFacts{ClientURL: urls[0], Error: "the node does not have the address " + m.Old}
+		n.Endpoint = nodeops.EndpointFacts{ClientURL: urls[0], Error: "the node does not have the address " + m.Old}
 		return answer{}
 	}
 	a := p.askMember(ctx, *n, reachableURL(urls[0]), s.limit)
@@ -72,9 +73,9 @@ func reachableURL(s string) string {
 
 // askPeerPort fills in what the peer port of a silent or leaderless member
 // knows. Its private key is read for this alone, and forgotten at once.
-func askPeerPort(ctx context.Context, conn remote.Conn, n *NodeFacts, s nodeState) {
+func askPeerPort(ctx context.Context, conn remote.Conn, n *nodeops.NodeFacts, s nodeState) {
 	urls := n.Env.PeerURLs()
-	closed := slices.ContainsFunc(n.Ports, func(p PortFact) bool { return p.Use == "peer" && !p.Listening })
+	closed := slices.ContainsFunc(n.Ports, func(p etcdconf.PortFact) bool { return p.Use == "peer" && !p.Listening })
 	if _, moved := n.Moved(); moved || len(urls) == 0 || closed || len(n.Endpoint.OwnMembers) > 0 {
 		return
 	}
@@ -105,7 +106,7 @@ func askPeerPort(ctx context.Context, conn remote.Conn, n *NodeFacts, s nodeStat
 // teller is a node through whose tunnel others are asked, with what is known of it: one whose etcd
 // answers.
 func (p *clientPool) teller(f *Facts) (node string, known nodeState, ok bool) {
-	i := slices.IndexFunc(f.Nodes, func(n NodeFacts) bool { return n.Reachable && n.Endpoint.Answers })
+	i := slices.IndexFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Reachable && n.Endpoint.Answers })
 	if i < 0 {
 		return "", known, false
 	}
@@ -120,7 +121,7 @@ func (p *clientPool) askStrangers(ctx context.Context, f *Facts) {
 	if !ok {
 		return
 	}
-	remote.Each(f.Members, func(i int, m Member) error {
+	remote.Each(f.Members, func(i int, m nodeops.Member) error {
 		if d := f.Platform().Traits().Distro; m.Node != "" || len(m.ClientURLs) == 0 || d != nil && d.LoopbackOnly {
 			return nil
 		}
@@ -143,7 +144,7 @@ func (p *clientPool) askUnreachable(ctx context.Context, f *Facts, answers map[s
 		return false
 	}
 	found := make([]*answer, len(f.Nodes))
-	remote.Each(f.Nodes, func(i int, n NodeFacts) error {
+	remote.Each(f.Nodes, func(i int, n nodeops.NodeFacts) error {
 		m, ok := f.MemberOf(n.Node)
 		if n.Reachable && !n.Unasked() || !ok || len(m.ClientURLs) == 0 {
 			return nil

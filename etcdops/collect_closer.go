@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -21,8 +22,8 @@ const (
 
 // closer is what a closer look at a node found, and when.
 type closer struct {
-	room           RoomFacts
-	load           LoadFacts
+	room           nodeops.RoomFacts
+	load           nodeops.LoadFacts
 	roomAt, loadAt time.Time
 	free           int64
 }
@@ -40,7 +41,7 @@ type closerCache struct {
 // collects facts again and again. With ask false nothing new is asked for. What slows a node of a
 // lab is whatever else its machine does: nobody asks for that.
 func (c *closerCache) fill(ctx context.Context, f *Facts, ask bool) {
-	remote.Each(f.Nodes, func(i int, n NodeFacts) error {
+	remote.Each(f.Nodes, func(i int, n nodeops.NodeFacts) error {
 		if !n.Reachable {
 			return nil
 		}
@@ -84,7 +85,7 @@ func (c *closerCache) fill(ctx context.Context, f *Facts, ask bool) {
 
 // reportsSlowDisk reports whether etcd has complained lately that the disk is slow, in the words that
 // the rule slow-disk/fsync of assets/rules knows.
-func reportsSlowDisk(n NodeFacts, now time.Time) bool {
+func reportsSlowDisk(n nodeops.NodeFacts, now time.Time) bool {
 	for _, l := range n.Journal {
 		text := strings.ToLower(l.Text)
 		if (strings.Contains(text, "slow fdatasync") || strings.Contains(text, "sync duration of")) && now.Sub(l.Time).Abs() < slowLately {
@@ -94,16 +95,16 @@ func reportsSlowDisk(n NodeFacts, now time.Time) bool {
 	return false
 }
 
-func (a *nodeAccess) askRoom(ctx context.Context, n NodeFacts, dir DirFacts) RoomFacts {
+func (a *nodeAccess) askRoom(ctx context.Context, n nodeops.NodeFacts, dir nodeops.DirFacts) nodeops.RoomFacts {
 	cmd, err := a.host(n).SpaceUsed(dir.Actual(), roomSeconds)
 	out, err := a.run(ctx, n.Node, cmd, err)
 	if err != nil {
-		return RoomFacts{Error: remote.Clean(err.Error())}
+		return nodeops.RoomFacts{Error: remote.Clean(err.Error())}
 	}
-	return ParseRoom(out, n.Root, n.Data.Actual()+"/member", n.WAL.Actual())
+	return nodeops.ParseRoom(out, n.Root, n.Data.Actual()+"/member", n.WAL.Actual())
 }
 
-func (a *nodeAccess) askLoad(ctx context.Context, n NodeFacts) LoadFacts {
+func (a *nodeAccess) askLoad(ctx context.Context, n nodeops.NodeFacts) nodeops.LoadFacts {
 	dir := n.WAL
 	if dir.Path == "" {
 		dir = n.Data
@@ -111,17 +112,17 @@ func (a *nodeAccess) askLoad(ctx context.Context, n NodeFacts) LoadFacts {
 	cmd, err := a.host(n).DiskLoad(dir.Actual())
 	out, err := a.run(ctx, n.Node, cmd, err)
 	if err != nil {
-		return LoadFacts{Error: remote.Clean(err.Error())}
+		return nodeops.LoadFacts{Error: remote.Clean(err.Error())}
 	}
-	return ParseLoad(out)
+	return nodeops.ParseLoad(out)
 }
 
-func (a *nodeAccess) askTime(ctx context.Context, n NodeFacts) TimeFacts {
+func (a *nodeAccess) askTime(ctx context.Context, n nodeops.NodeFacts) nodeops.TimeFacts {
 	out, err := a.run(ctx, n.Node, a.host(n).TimeService(), nil)
 	if err != nil {
-		return TimeFacts{} // then nothing is known, and nothing is offered
+		return nodeops.TimeFacts{} // then nothing is known, and nothing is offered
 	}
-	return ParseTimeService(out)
+	return nodeops.ParseTimeService(out)
 }
 
 // Rotating is the kind of a disk that has to move its head for each write.

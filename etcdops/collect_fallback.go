@@ -9,12 +9,13 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 )
 
 // askMember queries a node's member at its advertised client URL, and at its listen URLs if that one does not lead to
 // it. etcd never checks what it advertises, so a member with a wrong URL still votes and serves.
-func (p *clientPool) askMember(ctx context.Context, n NodeFacts, advertised string, limit time.Duration) answer {
+func (p *clientPool) askMember(ctx context.Context, n nodeops.NodeFacts, advertised string, limit time.Duration) answer {
 	first := p.askURL(ctx, n.Node, advertised, limit)
 	if first.isFrom(n) || lacksDNSName(first.dialErr) {
 		return first
@@ -50,7 +51,7 @@ func (p *clientPool) askMember(ctx context.Context, n NodeFacts, advertised stri
 func (p *clientPool) askURL(ctx context.Context, node, url string, limit time.Duration) answer {
 	e, err := p.client(node, url)
 	if err != nil {
-		return answer{facts: EndpointFacts{ClientURL: url, Error: err.Error()}}
+		return answer{facts: nodeops.EndpointFacts{ClientURL: url, Error: err.Error()}}
 	}
 	return e.ask(ctx, limit)
 }
@@ -62,43 +63,45 @@ func lacksDNSName(err error) bool {
 }
 
 // isFrom reports whether etcd responded, and its member list does not show it to be another member than the node's.
-func (a answer) isFrom(n NodeFacts) bool {
+func (a answer) isFrom(n nodeops.NodeFacts) bool {
 	responder, listed := a.findResponder()
 	switch {
 	case !listed:
 		return a.facts.Answers || a.facts.Denied
-	case slices.ContainsFunc(a.facts.OwnMembers, func(m Member) bool { return hasPeerURL(n, m) }):
+	case slices.ContainsFunc(a.facts.OwnMembers, func(m nodeops.Member) bool { return hasPeerURL(n, m) }):
 		return hasPeerURL(n, responder)
 	}
 	return responder.Name == n.Env.Name()
 }
 
 // findResponder returns a member's entry in its own list. A learner returns no list, nor does a member that denies access.
-func (a answer) findResponder() (Member, bool) {
+func (a answer) findResponder() (nodeops.Member, bool) {
 	for _, m := range a.facts.OwnMembers {
 		if m.ID == a.facts.MemberID {
 			return m, true
 		}
 	}
-	return Member{}, false
+	return nodeops.Member{}, false
 }
 
-func hasPeerURL(n NodeFacts, m Member) bool { return nodeOf([]NodeFacts{n}, m) != "" }
+func hasPeerURL(n nodeops.NodeFacts, m nodeops.Member) bool {
+	return nodeOf([]nodeops.NodeFacts{n}, m) != ""
+}
 
 // mayRunUnqueried reports whether a member that has not responded shows a sign of life, and is neither frozen nor moved.
-func mayRunUnqueried(n NodeFacts) bool {
-	listens := len(n.Listeners) > 0 || slices.ContainsFunc(n.Ports, func(p PortFact) bool { return p.Listening })
+func mayRunUnqueried(n nodeops.NodeFacts) bool {
+	listens := len(n.Listeners) > 0 || slices.ContainsFunc(n.Ports, func(p etcdconf.PortFact) bool { return p.Listening })
 	if e := n.Endpoint; e.Answers || e.Denied || e.ClientURL == "" || !e.PeerAnswers && (!listens || !n.Service.Running()) {
 		return false
 	}
 	_, moved := n.Moved()
-	return !moved && !slices.ContainsFunc(n.Running, func(p ProcessFacts) bool { return p.StoppedState })
+	return !moved && !slices.ContainsFunc(n.Running, func(p nodeops.ProcessFacts) bool { return p.StoppedState })
 }
 
 // isPeerOnly reports whether a member runs while something stops the queries before they reach it: a wrong address, a
 // certificate or a firewall. That is no sign of lost quorum. etcd binds its client ports before it serves peers
 // (embed.StartEtcd), so a member that waits for quorum, or is frozen, accepts the connection and lets it time out.
-func (c *Collector) isPeerOnly(ctx context.Context, n NodeFacts, before answer, limit time.Duration) bool {
+func (c *Collector) isPeerOnly(ctx context.Context, n nodeops.NodeFacts, before answer, limit time.Duration) bool {
 	if !mayRunUnqueried(n) {
 		return false
 	}

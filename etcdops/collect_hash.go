@@ -5,18 +5,19 @@ import (
 	"slices"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
 func (p *clientPool) fillHashes(ctx context.Context, f *Facts) {
 	// The revisions of another cluster say nothing: the data of these may not go back so far.
 	main := mainCluster(f, nil)
-	f.HashRevision = commonRevision(slices.DeleteFunc(slices.Clone(f.Nodes), func(n NodeFacts) bool { return n.Endpoint.ClusterID != main }))
+	f.HashRevision = commonRevision(slices.DeleteFunc(slices.Clone(f.Nodes), func(n nodeops.NodeFacts) bool { return n.Endpoint.ClusterID != main }))
 	if f.HashRevision == 0 {
 		f.HashRevision = commonRevision(f.Nodes)
 	}
 	if f.HashRevision > 0 {
-		remote.Each(f.Nodes, func(i int, _ NodeFacts) error {
+		remote.Each(f.Nodes, func(i int, _ nodeops.NodeFacts) error {
 			p.fillHash(ctx, &f.Nodes[i], f.HashRevision)
 			return nil
 		})
@@ -25,7 +26,7 @@ func (p *clientPool) fillHashes(ctx context.Context, f *Facts) {
 
 // commonRevision is the revision at which the members' hashes can be compared:
 // the lowest of those that answer. It is 0 with fewer than two of them.
-func commonRevision(nodes []NodeFacts) int64 {
+func commonRevision(nodes []nodeops.NodeFacts) int64 {
 	var lowest int64
 	count := 0
 	for _, n := range nodes {
@@ -45,7 +46,7 @@ func commonRevision(nodes []NodeFacts) int64 {
 
 // fillHash takes the hash of a member at a revision. A member that has already
 // compacted that revision, or is a learner, has none.
-func (p *clientPool) fillHash(ctx context.Context, n *NodeFacts, revision int64) {
+func (p *clientPool) fillHash(ctx context.Context, n *nodeops.NodeFacts, revision int64) {
 	if !n.Endpoint.Answers || n.Endpoint.Learner || n.Endpoint.Via != "" {
 		return
 	}

@@ -20,7 +20,7 @@ func (f Facts) ListMissingKeys(names []string) []string {
 
 // findLostKeys searches the nodes whose API server lacks a key for files that have it.
 func (a *nodeAccess) findLostKeys(ctx context.Context, f *Facts) {
-	remote.Each(f.Nodes, func(i int, n NodeFacts) error {
+	remote.Each(f.Nodes, func(i int, n nodeops.NodeFacts) error {
 		plane, _ := f.ControlPlane.Node(n.Node)
 		missing := f.ListMissingKeys(n.KeyNames)
 		if _, inPlace := plane.Manifest(controlplane.APIServer); !inPlace || len(missing) == 0 || n.Platform.Traits().Operated {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 const (
@@ -38,7 +39,7 @@ func (p *clientPool) awaitTakeover(ctx context.Context, f *Facts) {
 	lacksLeader := func(n controlplane.Node) bool {
 		return f.LacksLeader(n, controlplane.ControllerManager) || f.LacksLeader(n, controlplane.Scheduler)
 	}
-	serving := slices.IndexFunc(f.Nodes, func(n NodeFacts) bool { return n.Reachable && n.Endpoint.Healthy })
+	serving := slices.IndexFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Reachable && n.Endpoint.Healthy })
 	for over := time.Now().Add(takeoverTime); serving >= 0 && time.Now().Before(over) && slices.ContainsFunc(f.ControlPlane.Nodes, lacksLeader); {
 		select {
 		case <-ctx.Done():

@@ -24,8 +24,8 @@ func (a *nodeAccess) fillLogs(ctx context.Context, f *Facts) {
 			silent++
 		}
 	}
-	remote.Each(f.Nodes, func(i int, n NodeFacts) error {
-		f.Nodes[i].Log = LogFacts{}
+	remote.Each(f.Nodes, func(i int, n nodeops.NodeFacts) error {
+		f.Nodes[i].Log = nodeops.LogFacts{}
 		if n.Reachable && n.WAL.HasWAL && (healthy == 0 || silent > 1) {
 			f.Nodes[i].Log = a.readLog(ctx, n)
 		}
@@ -36,7 +36,7 @@ func (a *nodeAccess) fillLogs(ctx context.Context, f *Facts) {
 // refreshLogs reads the WALs again if a database, which was read later, is ahead of its own. A member in a crash loop
 // applies entries between the two reads, although it is down at both.
 func (a *nodeAccess) refreshLogs(ctx context.Context, f *Facts) {
-	if slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool {
+	if slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
 		own, _ := f.Copies.Of(n.Node)
 		return n.Log.Known() && n.Log.Index < own.Applied
 	}) {
@@ -46,10 +46,10 @@ func (a *nodeAccess) refreshLogs(ctx context.Context, f *Facts) {
 }
 
 // readLog reads the end of the log of a node's member.
-func (a *nodeAccess) readLog(ctx context.Context, n NodeFacts) LogFacts {
+func (a *nodeAccess) readLog(ctx context.Context, n nodeops.NodeFacts) nodeops.LogFacts {
 	conn, err := a.conns.Conn(ctx, n.Node)
 	if err != nil {
-		return LogFacts{Error: remote.Clean(err.Error())}
+		return nodeops.LogFacts{Error: remote.Clean(err.Error())}
 	}
 	ctx, cancel := context.WithTimeout(ctx, nodeops.ProbeTimeout)
 	defer cancel()
@@ -62,7 +62,7 @@ func (a *nodeAccess) readLog(ctx context.Context, n NodeFacts) LogFacts {
 		return res, cmp.Or(err, res.Check(n.Node, cmd))
 	})
 	if err != nil {
-		return LogFacts{Error: remote.Clean(err.Error())}
+		return nodeops.LogFacts{Error: remote.Clean(err.Error())}
 	}
 	return end.LogFacts
 }

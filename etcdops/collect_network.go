@@ -10,6 +10,8 @@ import (
 
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/network/netprobe"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -17,7 +19,7 @@ import (
 type NetworkFacts = netprobe.Facts
 
 // MayBeCutOff reports whether the member of a node runs, or tries to, without being part of a quorum.
-func (f Facts) MayBeCutOff(n NodeFacts) bool {
+func (f Facts) MayBeCutOff(n nodeops.NodeFacts) bool {
 	_, listed := f.MemberOf(n.Node)
 	e := n.Endpoint
 	runs := n.Service.Up() || len(n.Running) > 0
@@ -54,7 +56,7 @@ func listNetworkNodes(f Facts, planes []controlplane.Node) []netprobe.Node {
 }
 
 // listNetworkPorts returns a node's peer port, its client port at its first address and at loopback, and its API server.
-func listNetworkPorts(n NodeFacts, m Member, plane controlplane.Node) []netprobe.Port {
+func listNetworkPorts(n nodeops.NodeFacts, m nodeops.Member, plane controlplane.Node) []netprobe.Port {
 	var ports []netprobe.Port
 	add := func(use netprobe.Use, urls []string, local bool) {
 		for _, text := range urls {
@@ -63,7 +65,7 @@ func listNetworkPorts(n NodeFacts, m Member, plane controlplane.Node) []netprobe
 				continue
 			}
 			if port, err := strconv.Atoi(u.Port()); err == nil && port <= math.MaxUint16 {
-				listening := slices.ContainsFunc(n.Ports, func(p PortFact) bool { return p.Port == port && p.Listening })
+				listening := slices.ContainsFunc(n.Ports, func(p etcdconf.PortFact) bool { return p.Port == port && p.Listening })
 				listening = listening || use == netprobe.API && plane.Ready.Status != 0
 				ports = append(ports, netprobe.Port{Use: use, Host: u.Hostname(), Port: port, Listening: listening})
 				return

@@ -9,6 +9,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -45,7 +46,7 @@ func (p planeProbes) listNodes() []controlplane.Node {
 // AddControlPlane adds to facts that CollectEtcd has just returned what Collect has beyond them.
 func (c *Collector) AddControlPlane(ctx context.Context, f Facts) Facts {
 	probes, conns := make(planeProbes, len(f.Nodes)), probedConns{c.access.conns, f.Nodes}
-	remote.Each(f.Nodes, func(i int, n NodeFacts) error {
+	remote.Each(f.Nodes, func(i int, n nodeops.NodeFacts) error {
 		conn, err := conns.Conn(ctx, n.Node)
 		if err == nil {
 			probes.start(ctx, i, conn)
@@ -60,13 +61,13 @@ func (c *Collector) AddControlPlane(ctx context.Context, f Facts) Facts {
 }
 
 // finishPlane reads the control plane's leases from etcd, and completes the probes with the evidence for broken layers.
-func (p *clientPool) finishPlane(ctx context.Context, nodes []NodeFacts, probes planeProbes) controlplane.Facts {
+func (p *clientPool) finishPlane(ctx context.Context, nodes []nodeops.NodeFacts, probes planeProbes) controlplane.Facts {
 	var plane controlplane.Facts
 	if probes == nil {
 		return plane
 	}
 	probes = slices.DeleteFunc(probes, func(probe *controlplane.Probe) bool { return probe == nil })
-	serving := slices.IndexFunc(nodes, func(n NodeFacts) bool { return n.Reachable && n.Endpoint.Healthy })
+	serving := slices.IndexFunc(nodes, func(n nodeops.NodeFacts) bool { return n.Reachable && n.Endpoint.Healthy })
 	if serving >= 0 {
 		if e, err := p.endpointOf(nodes[serving]); err == nil {
 			registry := nodes[serving].Platform.Traits().Registry
@@ -128,14 +129,14 @@ func (e *endpoint) readPlaneState(ctx context.Context, registry string) controlp
 }
 
 // LeaseHolder returns the node whose host holds a lease.
-func (f Facts) LeaseHolder(l controlplane.Lease) (NodeFacts, bool) {
+func (f Facts) LeaseHolder(l controlplane.Lease) (nodeops.NodeFacts, bool) {
 	short := func(host string) string { name, _, _ := strings.Cut(strings.ToLower(host), "."); return name }
 	for _, n := range f.Nodes {
 		if l.Host != "" && short(n.Host.Hostname) == short(l.Host) {
 			return n, true
 		}
 	}
-	return NodeFacts{}, false
+	return nodeops.NodeFacts{}, false
 }
 
 // LeaseAge returns how long before it was read a lease was renewed, by its holder's clock. For a holder that is not

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/starvault"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
@@ -24,8 +25,8 @@ func (o probeOutput) suggestsStarVault() bool {
 }
 
 // surveyStarVault returns the state of StarVault, if any node has a sign of it.
-func (c *Collector) surveyStarVault(ctx context.Context, nodes []NodeFacts, members []Member) starvault.Cluster {
-	suggested := slices.ContainsFunc(nodes, func(n NodeFacts) bool {
+func (c *Collector) surveyStarVault(ctx context.Context, nodes []nodeops.NodeFacts, members []nodeops.Member) starvault.Cluster {
+	suggested := slices.ContainsFunc(nodes, func(n nodeops.NodeFacts) bool {
 		state, _ := c.clients.state(n.Node)
 		return n.Reachable && state.material.mayRunVault
 	})
@@ -43,7 +44,7 @@ func (c *Collector) surveyStarVault(ctx context.Context, nodes []NodeFacts, memb
 	}
 	// Waiting for an election must neither delay the diagnosis of a failing etcd nor use up the caller's time.
 	patience := starvault.ElectionTime
-	if slices.ContainsFunc(nodes, func(n NodeFacts) bool { return !n.Endpoint.Healthy }) {
+	if slices.ContainsFunc(nodes, func(n nodeops.NodeFacts) bool { return !n.Endpoint.Healthy }) {
 		patience = 0
 	}
 	if deadline, ok := ctx.Deadline(); ok {
@@ -62,7 +63,7 @@ func (c *Collector) surveyStarVault(ctx context.Context, nodes []NodeFacts, memb
 // probedConns does not wait again for a node that the probe could not reach.
 type probedConns struct {
 	conns Conns
-	nodes []NodeFacts
+	nodes []nodeops.NodeFacts
 }
 
 // Conn implements Conns.

@@ -19,6 +19,8 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/version"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/test/testkit/labtest"
@@ -69,7 +71,7 @@ func TestCollectHealthyCluster(t *testing.T) {
 	}
 }
 
-func checkNodeFacts(t *testing.T, c *cluster, n NodeFacts) {
+func checkNodeFacts(t *testing.T, c *cluster, n nodeops.NodeFacts) {
 	t.Helper()
 	root := c.node(n.Node).Root
 	if n.Host.Hostname != "nova-"+n.Node+".nova.internal" || len(n.Host.MachineID) != 32 || n.Host.UptimeSeconds <= 0 {
@@ -78,7 +80,7 @@ func checkNodeFacts(t *testing.T, c *cluster, n NodeFacts) {
 	if skew := n.Host.SkewMillis; skew < -2000 || skew > 2000 || n.Host.SkewErrorMillis < 0 {
 		t.Errorf("%s: skew %d ± %d ms on the same machine", n.Node, skew, n.Host.SkewErrorMillis)
 	}
-	if !n.Env.Exists || n.Env.Error != "" || n.Env.State() != "new" || n.Env.Values["ETCDCTL_PASSWORD"] != Masked {
+	if !n.Env.Exists || n.Env.Error != "" || n.Env.State() != "new" || n.Env.Values["ETCDCTL_PASSWORD"] != etcdconf.Masked {
 		t.Errorf("%s: env %+v", n.Node, n.Env)
 	}
 	if v := n.Versions; v.Etcd != version.Version || v.Etcdctl != version.Version || v.Etcdutl != version.Version {
@@ -178,7 +180,7 @@ func TestCollectAwaitsTheElection(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		leader := slices.IndexFunc(f.Nodes, func(n NodeFacts) bool { return n.Endpoint.IsLeader() })
+		leader := slices.IndexFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Endpoint.IsLeader() })
 		if leader < 0 {
 			t.Fatalf("no leader in %+v", f.Nodes)
 		}
@@ -387,7 +389,7 @@ func TestEnvFileOfTheUnit(t *testing.T) {
 		"masked":         "LoadState=masked\nEnvironmentFiles=\n",
 	} {
 		write(t, bin+"/says", says)
-		f, err := NewCollector(Config{EnvFile: "/etc/etcd.env"}, []remote.Node{n}, oneConn{conn}).Collect(t.Context())
+		f, err := NewCollector(nodeops.Config{EnvFile: "/etc/etcd.env"}, []remote.Node{n}, oneConn{conn}).Collect(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -406,9 +408,9 @@ func TestReadyz(t *testing.T) {
 	}))
 	defer api.Close()
 	n := remote.Node{Name: "n", Root: tree(t, map[string]string{"etc/etcd.env": "ETCD_NAME=x\n"})}
-	cfg := Config{EnvFile: "/etc/etcd.env", Readyz: api.URL + "/readyz"}
+	cfg := nodeops.Config{EnvFile: "/etc/etcd.env", Readyz: api.URL + "/readyz"}
 	col := NewCollector(cfg, []remote.Node{n}, oneConn{&localConn{node: n}})
-	ask := func() ReadyzFacts {
+	ask := func() nodeops.ReadyzFacts {
 		f, err := col.Collect(t.Context())
 		if err != nil {
 			t.Fatal(err)

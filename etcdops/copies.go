@@ -69,7 +69,9 @@ type Copy struct {
 }
 
 // Saved is what the name of a snapshot says, where it is of the vendor's form.
-func (c Copy) Saved() (SnapshotName, bool) { return ParseSnapshotName(path.Base(c.Path)) }
+func (c Copy) Saved() (nodeops.SnapshotName, bool) {
+	return nodeops.ParseSnapshotName(path.Base(c.Path))
+}
 
 // DateWrites returns the latest time up to which the copy is known to have the cluster's writes, or zero. It does not
 // order copies, because most have only their Leases to go by.
@@ -84,7 +86,7 @@ func (c Copy) DateWrites() time.Time {
 func (c Copy) own() bool { return c.Kind == etcddb.Member || c.Kind == etcddb.Data }
 
 // markOf changes when a node's member serves, stops, or gets other data.
-func markOf(n NodeFacts) string {
+func markOf(n nodeops.NodeFacts) string {
 	e := n.Endpoint
 	return fmt.Sprintf("%t %s %s %t", e.Answers, e.ClusterID, e.MemberID, n.Data.HasDB)
 }
@@ -177,7 +179,7 @@ func marksOf(f *Facts) []string {
 
 // ofThisEtcd leaves out the data of another etcd that the machine runs. Two on one machine differ by the ports
 // of their members; addresses may have changed since a copy was made. One that tells no member stays.
-func ofThisEtcd(f Facts, n NodeFacts, found []Copy) []Copy {
+func ofThisEtcd(f Facts, n nodeops.NodeFacts, found []Copy) []Copy {
 	ours := portsOf(n.Env.PeerURLs())
 	for _, m := range f.Members {
 		ours = append(ours, portsOf(m.PeerURLs)...)
@@ -202,7 +204,7 @@ func portsOf(urls []string) []string {
 }
 
 // copiesWith adds what a node's member serves. Its data directory holds the same, a moment later.
-func copiesWith(n NodeFacts, found []Copy) []Copy {
+func copiesWith(n nodeops.NodeFacts, found []Copy) []Copy {
 	e := n.Endpoint
 	for i := range found {
 		if found[i].Kind == etcddb.Data && n.Env.Volume.Unmounted { // the member does not see that directory

@@ -4,13 +4,15 @@ import (
 	"context"
 	"errors"
 	"testing"
+
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // TestCancelledSearchIsNotReused: the nodes that it did not reach would count as unsearchable for minutes.
 func TestCancelledSearchIsNotReused(t *testing.T) {
-	c := NewCollector(Config{}, nil, nil)
+	c := NewCollector(nodeops.Config{}, nil, nil)
 	c.UsePrograms(&NodePrograms{})
-	f := Facts{Nodes: []NodeFacts{{Node: "master-1"}}}
+	f := Facts{Nodes: []nodeops.NodeFacts{{Node: "master-1"}}}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if err := c.FindCopies(ctx, &f); !errors.Is(err, context.Canceled) {

@@ -111,7 +111,7 @@ func (c *Collector) NeedsLocalSearch(f Facts) bool {
 	for _, s := range f.FilterSaved(local.Saved) {
 		f.Copies.List = append(f.Copies.List, Copy{Copy: s.Snapshot})
 	}
-	return len(local.Chosen) > 0 || slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool {
+	return len(local.Chosen) > 0 || slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
 		return n.Endpoint.Answers && f.FindLoss(n.Endpoint).Evidence == LossCopy
 	})
 }
@@ -210,7 +210,7 @@ func (x localInspection) isCurrent() bool {
 
 // InspectLocalSnapshot is NodePrograms.InspectSnapshot for a file on the operator's machine. A file that cannot be
 // read is reported in Snapshot.Error; the error is that of the context.
-func (c *Collector) InspectLocalSnapshot(ctx context.Context, path string) (Snapshot, error) {
+func (c *Collector) InspectLocalSnapshot(ctx context.Context, path string) (nodeops.Snapshot, error) {
 	s := nodeops.NewSnapshot(LocalNode, path)
 	x, err := c.reader.local.inspect(ctx, path)
 	if err != nil {
@@ -218,7 +218,7 @@ func (c *Collector) InspectLocalSnapshot(ctx context.Context, path string) (Snap
 		return s, ctx.Err()
 	}
 	nodeops.ApplyInspection(&s, x)
-	if s.Doubt = SnapshotDoubt(x.Doubt); !s.Why.Zero() {
+	if s.Doubt = nodeops.SnapshotDoubt(x.Doubt); !s.Why.Zero() {
 		s.Why = x.Explain() // its commands are not for a node
 	}
 	return s, nil

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 // TestCopiesOfAnotherEtcd: of two etcd on a machine each has its own copies, also from before a new address,
@@ -18,7 +20,7 @@ func TestCopiesOfAnotherEtcd(t *testing.T) {
 			{Copy: etcddb.Copy{Path: "/events", PeerURLs: []string{"https://10.0.0.1:2382"}}},
 		}
 	}
-	n := NodeFacts{Env: EnvFacts{Values: map[string]string{"ETCD_INITIAL_ADVERTISE_PEER_URLS": "https://10.0.0.1:2380"}}}
+	n := nodeops.NodeFacts{Env: etcdconf.EnvFacts{Values: map[string]string{"ETCD_INITIAL_ADVERTISE_PEER_URLS": "https://10.0.0.1:2380"}}}
 	for others, want := range map[string][]string{"": {"/now", "/moved", "/unread.gz", "/events"}, "etcd-events.service": {"/now", "/moved", "/unread.gz"}} {
 		n.OtherEtcd = nil
 		if others != "" {

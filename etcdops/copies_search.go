@@ -114,7 +114,7 @@ func (s *copySearch) keep(found CopiesFacts) {
 func (s *copySearch) searchNodes(ctx context.Context, f *Facts) {
 	found := make([][]Copy, len(f.Nodes))
 	unsearched := make([][]string, len(f.Nodes))
-	errs := remote.Each(f.Nodes, func(i int, n NodeFacts) (err error) {
+	errs := remote.Each(f.Nodes, func(i int, n nodeops.NodeFacts) (err error) {
 		found[i], unsearched[i], err = s.copiesOn(ctx, n)
 		return err
 	})
@@ -137,7 +137,7 @@ func (s *copySearch) recall(f *Facts) CopiesFacts {
 }
 
 // copiesOn are the files on one node, and the directories there that were not searched to the end.
-func (s *copySearch) copiesOn(ctx context.Context, n NodeFacts) (found []Copy, unsearched []string, err error) {
+func (s *copySearch) copiesOn(ctx context.Context, n nodeops.NodeFacts) (found []Copy, unsearched []string, err error) {
 	if !n.Reachable {
 		return nil, nil, errors.New(n.Error)
 	}
@@ -172,7 +172,7 @@ func (s *copySearch) copiesOn(ctx context.Context, n NodeFacts) (found []Copy, u
 }
 
 // sanitizeCopies returns the files that a node's agent reported, made safe to print and to use in commands.
-func (s *copySearch) sanitizeCopies(n NodeFacts, copies []etcddb.Copy) []Copy {
+func (s *copySearch) sanitizeCopies(n nodeops.NodeFacts, copies []etcddb.Copy) []Copy {
 	var found []Copy
 	for _, copied := range copies {
 		if script.CheckPath(copied.Path) != nil || s.passed.hides(copied.Path) {
@@ -180,7 +180,7 @@ func (s *copySearch) sanitizeCopies(n NodeFacts, copies []etcddb.Copy) []Copy {
 		}
 		copied.Node, copied.Error, copied.Owner = n.Node, remote.Clean(copied.Error), remote.Clean(copied.Owner)
 		if d := &copied.Doubt; d.Reason != "" {
-			if !msg.Known(SnapshotDoubt(*d).Message().ID) {
+			if !msg.Known(nodeops.SnapshotDoubt(*d).Message().ID) {
 				d.Reason = "unknown"
 			}
 			d.Who, d.Path = remote.Clean(d.Who), remote.Clean(d.Path)

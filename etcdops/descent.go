@@ -93,7 +93,7 @@ func (f *Facts) markDescents(restores []RestoreRecord) {
 
 // listRunningIDs returns the ID of a node's member and those that it lists. It returns none for a member that has never
 // served, or that has bootstrapped an empty cluster: neither shows which history had the data.
-func (f Facts) listRunningIDs(n NodeFacts) (ids []string) {
+func (f Facts) listRunningIDs(n nodeops.NodeFacts) (ids []string) {
 	own, _ := f.Copies.Of(n.Node)
 	switch {
 	case own.Empty:

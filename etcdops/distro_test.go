@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops/distro"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/test/testkit/labtest"
 )
@@ -86,7 +87,7 @@ func TestProbeReadsDistributions(t *testing.T) {
 			}
 			root := hostTree(t, from, "h")
 			conn, cfg := connectToHost(t, root, "")
-			n := NodeFacts{Node: "n", Root: root}
+			n := nodeops.NodeFacts{Node: "n", Root: root}
 			out, _, err := NewCollector(cfg, []remote.Node{conn.node}, oneConn{conn}).look(t.Context(), conn, &n)
 			if err != nil {
 				t.Fatal(err)
@@ -102,14 +103,14 @@ func TestProbeReadsDistributions(t *testing.T) {
 			if strings.Contains(string(sent), "hidden") {
 				t.Errorf("a secret left the node:\n%s", sent)
 			}
-			if poll := (Host{Facts: n}).Service().Show().Argv; !slices.Contains(poll, n.Distro.Unit) || strings.Contains(poll[len(poll)-1], "ExecStart") {
+			if poll := (nodeops.Host{Facts: n}).Service().Show().Argv; !slices.Contains(poll, n.Distro.Unit) || strings.Contains(poll[len(poll)-1], "ExecStart") {
 				t.Errorf("the poll must name the unit and not ask for its command line: %q", poll)
 			}
 		})
 	}
 }
 
-func describeDistro(n NodeFacts) string {
+func describeDistro(n nodeops.NodeFacts) string {
 	d := n.Distro
 	text := fmt.Sprintf("%s %s", n.Platform, d.Datastore)
 	for _, part := range []struct {

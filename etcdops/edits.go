@@ -13,6 +13,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops/data/authored"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/remote"
 )
@@ -96,7 +97,7 @@ func (r copyReader) readSplit(ctx context.Context, f *Facts, own, served Copy, o
 	}
 	for _, key := range keys {
 		onOwn, onServed := s.own.hasWritten(key, s.served, own.To.Common), s.served.hasWritten(key, s.own, own.To.Common)
-		if _, isObject := objects.Of(s.registry, key); isObject {
+		if _, isObject := kubeobject.Of(s.registry, key); isObject {
 			onOwn, onServed = authored.Attribute(authored.Side{Value: s.own.values[key], Written: onOwn},
 				authored.Side{Value: s.served.values[key], Written: onServed}, own.To.Since)
 		}
@@ -117,7 +118,7 @@ func (s split) listDiffering() (keys, dirs []string) {
 	for key := range all {
 		own, isOwn := s.own.findLive(key)
 		served, isServed := s.served.findLive(key)
-		o, isObject := objects.Of(s.registry, key)
+		o, isObject := kubeobject.Of(s.registry, key)
 		switch {
 		case isOwn == isServed && (!isOwn || own.Revision == served.Revision && own.Revision <= s.own.To.Common):
 		case isObject && !authored.IsDerived(o):

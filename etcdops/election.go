@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/remote"
 )
@@ -48,7 +49,7 @@ func (c *Collector) awaitLeader(ctx context.Context, f *Facts, answers []answer,
 			return
 		case <-tick.C:
 		}
-		remote.Each(f.Nodes, func(i int, n NodeFacts) error {
+		remote.Each(f.Nodes, func(i int, n nodeops.NodeFacts) error {
 			s, ok := c.clients.state(n.Node)
 			if !ok || !n.Endpoint.Answers || n.Endpoint.Via != "" {
 				return nil

@@ -174,9 +174,9 @@ func (e *endpoint) call(ctx context.Context, limit time.Duration, fn func(contex
 
 // answer is what one endpoint said. EndpointFacts is filled from it.
 type answer struct {
-	facts EndpointFacts
+	facts nodeops.EndpointFacts
 	// confirmed is the membership that a quorum confirmed; nil without.
-	confirmed []Member
+	confirmed []nodeops.Member
 	// dialErr is set if the connection or its TLS handshake failed.
 	dialErr error
 	// timedOut is set if the request for the status got neither a response nor an error.
@@ -185,7 +185,7 @@ type answer struct {
 
 // ask puts all questions to the endpoint at once.
 func (e *endpoint) ask(ctx context.Context, limit time.Duration) answer {
-	a := answer{facts: EndpointFacts{ClientURL: e.url, Asked: true}}
+	a := answer{facts: nodeops.EndpointFacts{ClientURL: e.url, Asked: true}}
 	var (
 		status      *clientv3.StatusResponse
 		own, agreed *clientv3.MemberListResponse
@@ -252,11 +252,11 @@ func (e *endpoint) ask(ctx context.Context, limit time.Duration) answer {
 // confirms reports whether a linearizable member list of this endpoint is
 // really one: 3.4 answers from its own view (docs/dev/etcd.md, "Versions").
 func (a answer) confirms() bool {
-	v, ok := ParseVersion(a.facts.Version)
+	v, ok := nodeops.ParseVersion(a.facts.Version)
 	return ok && v.AtLeast(3, 5, 0) && a.facts.Healthy
 }
 
-func fillStatus(f *EndpointFacts, response *clientv3.StatusResponse) {
+func fillStatus(f *nodeops.EndpointFacts, response *clientv3.StatusResponse) {
 	s := (*pb.StatusResponse)(response)
 	f.Answers = true
 	h := s.GetHeader()
@@ -329,10 +329,10 @@ func (e *endpoint) countKeys(ctx context.Context, limit time.Duration, revision 
 	return n, err
 }
 
-func membersOf(r *clientv3.MemberListResponse) []Member {
-	var members []Member
+func membersOf(r *clientv3.MemberListResponse) []nodeops.Member {
+	var members []nodeops.Member
 	for _, m := range r.Members {
-		members = append(members, cleanMember(Member{
+		members = append(members, cleanMember(nodeops.Member{
 			ID: nodeops.FormatID(m.GetID()), Name: m.GetName(), PeerURLs: m.GetPeerURLs(), ClientURLs: m.GetClientURLs(),
 			Learner: m.GetIsLearner(),
 		}))
@@ -341,7 +341,7 @@ func membersOf(r *clientv3.MemberListResponse) []Member {
 }
 
 // cleanMember makes what a member said of itself safe to show.
-func cleanMember(m Member) Member {
+func cleanMember(m nodeops.Member) nodeops.Member {
 	m.Name = remote.Clean(m.Name)
 	for _, list := range [][]string{m.PeerURLs, m.ClientURLs} {
 		for i := range list {

@@ -8,7 +8,7 @@ import (
 
 // WithPlatform adds a row to the table of platforms for a test. like is the platform whose driver it has;
 // without one it has none.
-func WithPlatform(t *testing.T, row Traits, like Platform) {
+func WithPlatform(t *testing.T, row nodeops.Traits, like nodeops.Platform) {
 	t.Helper()
 	before := nodeops.Platforms
 	t.Cleanup(func() { nodeops.Platforms = before })
@@ -17,11 +17,11 @@ func WithPlatform(t *testing.T, row Traits, like Platform) {
 		base.Name, base.Signs, base.JoinedBy, base.Look = row.Name, row.Signs, row.JoinedBy, row.Look
 		row = base
 	}
-	nodeops.Platforms = append([]Traits{row}, before...)
+	nodeops.Platforms = append([]nodeops.Traits{row}, before...)
 }
 
 // PlatformOfFiles is the platform that the probe tells of a machine with some files.
-func PlatformOfFiles(t *testing.T, files map[string]string) Platform {
+func PlatformOfFiles(t *testing.T, files map[string]string) nodeops.Platform {
 	t.Helper()
 	n, _ := probedIn(t, shells(t)[0], files, noUnit)
 	return n.Platform

@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/data/encryption"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/starvault"
 )
 
@@ -22,15 +23,15 @@ import (
 // data without secrets: a plan stores the Facts it was made from. What could
 // not be learnt is absent and has an Error beside it, never a default.
 type Facts struct {
-	Config      Config    `json:"config"`
-	CollectedAt time.Time `json:"collected_at"` // the operator's clock
-	Took        Millis    `json:"took_ms"`
+	Config      nodeops.Config `json:"config"`
+	CollectedAt time.Time      `json:"collected_at"` // the operator's clock
+	Took        Millis         `json:"took_ms"`
 	// LoginTook is the part of Took until the last reachable node was connected.
-	LoginTook Millis      `json:"login_ms,omitempty"`
-	Nodes     []NodeFacts `json:"nodes"` // in the order of the cluster file
+	LoginTook Millis              `json:"login_ms,omitempty"`
+	Nodes     []nodeops.NodeFacts `json:"nodes"` // in the order of the cluster file
 	// Members is the membership: the union of what members and data say, in
 	// the order of the nodes, members without a node last.
-	Members []Member `json:"members"`
+	Members []nodeops.Member `json:"members"`
 	// MembersFrom says how Members was learnt: "linearizable" (quorum
 	// confirmed), "local" (one member's own view), "peer" (the peer port of a
 	// member without quorum), "data" (a stopped member's files), "env" (only the env files' initial cluster).
@@ -70,13 +71,13 @@ type Facts struct {
 type Millis int64
 
 // NodeByName finds a node's facts.
-func (f Facts) NodeByName(name string) (NodeFacts, bool) {
+func (f Facts) NodeByName(name string) (nodeops.NodeFacts, bool) {
 	for _, n := range f.Nodes {
 		if n.Node == name {
 			return n, true
 		}
 	}
-	return NodeFacts{}, false
+	return nodeops.NodeFacts{}, false
 }
 
 // OtherEtcd are the units of further etcd that the machines start, which this is not about.
@@ -99,29 +100,29 @@ func (f Facts) Unit() string {
 			return n.Unit
 		}
 	}
-	return Host{Config: f.Config}.Unit()
+	return nodeops.Host{Config: f.Config}.Unit()
 }
 
 // HeldByGone reports whether a run of novatui keeps etcd from starting on a node and cannot be resumed: it has
 // ended, or no node has a copy of it. A node that cannot be seen may have one.
-func (f Facts) HeldByGone(n NodeFacts) bool {
+func (f Facts) HeldByGone(n nodeops.NodeFacts) bool {
 	run := n.Service.HeldBy
 	if slices.Contains(f.EndedHolders, run) {
 		return true
 	}
-	return n.Service.HeldByUs && !slices.ContainsFunc(f.Nodes, func(o NodeFacts) bool {
+	return n.Service.HeldByUs && !slices.ContainsFunc(f.Nodes, func(o nodeops.NodeFacts) bool {
 		return !o.Reachable || slices.ContainsFunc(o.Runs, func(dir string) bool { return run == "" || strings.HasPrefix(run, path.Base(dir)) })
 	})
 }
 
 // MemberOf finds the member that belongs to a node.
-func (f Facts) MemberOf(node string) (Member, bool) {
+func (f Facts) MemberOf(node string) (nodeops.Member, bool) {
 	for _, m := range f.Members {
 		if m.Node == node && node != "" {
 			return m, true
 		}
 	}
-	return Member{}, false
+	return nodeops.Member{}, false
 }
 
 // DefaultBump is how far revisions are moved forward at least by a restore, so that the
@@ -156,7 +157,7 @@ const MaxRevision = math.MaxInt64 - 1e15
 // WithEtcdctl adds two arguments to those of a message: "etcdctl" is the EtcdctlLine of a healthy voter, and "via" its
 // node. It prefers the leader, to which a promotion has to go. Without a healthy voter it adds nothing.
 func (f Facts) WithEtcdctl(pairs ...any) []any {
-	var via *NodeFacts
+	var via *nodeops.NodeFacts
 	for i, n := range f.Nodes {
 		e := n.Endpoint
 		if n.Reachable && e.Healthy && !e.Learner && (via == nil || e.IsLeader()) {
@@ -166,14 +167,14 @@ func (f Facts) WithEtcdctl(pairs ...any) []any {
 	if via == nil {
 		return pairs
 	}
-	return append(slices.Clone(pairs), "etcdctl", Host{Config: f.Config, Facts: *via}.EtcdctlLine(), "via", via.Node)
+	return append(slices.Clone(pairs), "etcdctl", nodeops.Host{Config: f.Config, Facts: *via}.EtcdctlLine(), "via", via.Node)
 }
 
 // Host gives the builders for a node of the cluster.
-func (f Facts) Host(node string) (Host, error) {
+func (f Facts) Host(node string) (nodeops.Host, error) {
 	n, ok := f.NodeByName(node)
 	if !ok {
-		return Host{}, fmt.Errorf("node %q is not in the facts", node)
+		return nodeops.Host{}, fmt.Errorf("node %q is not in the facts", node)
 	}
-	return Host{Config: f.Config, Facts: n}, nil
+	return nodeops.Host{Config: f.Config, Facts: n}, nil
 }

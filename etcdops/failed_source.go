@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // FailedSource is data that etcd found corrupt during a restore or a salvage.
@@ -14,9 +15,9 @@ type FailedSource struct {
 	// Path is empty for a salvage, whose source is the member: its database and its log.
 	Path string `json:"path,omitempty"`
 	// File, Copy and Log are the source as the plan of that run saw it.
-	File Snapshot    `json:"-"`
-	Copy etcddb.Copy `json:"-"`
-	Log  LogFacts    `json:"-"`
+	File nodeops.Snapshot `json:"-"`
+	Copy etcddb.Copy      `json:"-"`
+	Log  nodeops.LogFacts `json:"-"`
 	// RestoredRevision is that of the data directories which the run made of the source.
 	RestoredRevision int64 `json:"-"`
 }
@@ -114,7 +115,7 @@ func (r copyReader) hasSameContent(ctx context.Context, f Facts, file etcddb.Cop
 }
 
 // hasSameChecksum compares a file with a snapshot: by the database in it if it was read, or else as it is.
-func (r copyReader) hasSameChecksum(ctx context.Context, f Facts, file etcddb.Copy, was Snapshot) bool {
+func (r copyReader) hasSameChecksum(ctx context.Context, f Facts, file etcddb.Copy, was nodeops.Snapshot) bool {
 	samePlace := file.Node == was.Node && file.Path == was.Path // decides where the file cannot be read
 	if file.Node == LocalNode {
 		now, err := r.local.inspect(ctx, file.Path)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -39,7 +40,7 @@ func TestFaultDiskFullDuringRestore(t *testing.T) {
 	}
 	write(t, filepath.Join(h.Facts.Data.Path, "member", "old"), "old data")
 	before := listing(t, h.Facts.Data.Path)
-	restore, err := h.RestoreSnapshot(Restore{
+	restore, err := h.RestoreSnapshot(nodeops.Restore{
 		Snapshot: snapshot, Name: "etcd1", PeerURLs: h.Facts.Env.PeerURLs(),
 		InitialCluster: h.Facts.Env.InitialCluster(), Token: "t", Tag: tag,
 	})

@@ -79,7 +79,7 @@ func FuzzParseJournal(f *testing.F) {
 		f.Add(b.Bytes())
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		for _, l := range append(ParseJournal(b), ParseJournalShort(b)...) {
+		for _, l := range append(nodeops.ParseJournal(b), nodeops.ParseJournalShort(b)...) {
 			if remote.Clean(l.Text) != l.Text || remote.Clean(l.Unit) != l.Unit || len(l.Text) > nodeops.MaxLogLine+len("…") {
 				t.Errorf("not clean or too long: %q", l.Text)
 			}
@@ -98,9 +98,9 @@ func FuzzParseProbe(f *testing.F) {
 	f.Add([]byte("MARK ports\n127.0.0.1:2379 users:((\"etcd\",pid=9,fd=3))\n: pid=\nMARK readyz\ntool=curl\nok\nstatus=200\n"))
 	f.Add([]byte("MARK snapshots\n1 2 /tmp/a.db\nMARK version.etcd\npath=/x\netcd Version: 3.7.3\nMARK oom\nx\nMARK runs\n/r\n"))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		n := NodeFacts{Node: "n"}
+		n := nodeops.NodeFacts{Node: "n"}
 		out := probeOutput{parts: splitProbe(b, "MARK"), sent: time.Unix(1, 0), first: time.Unix(2, 0)}
-		out.fill(&n, Config{Readyz: "https://x"})
+		out.fill(&n, nodeops.Config{Readyz: "https://x"})
 		if len(n.OOM) > 20 || len(n.Runs) > 200 || len(n.Running) > 100 {
 			t.Errorf("%d lines of OOM, %d runs, %d processes", len(n.OOM), len(n.Runs), len(n.Running))
 		}
@@ -140,19 +140,19 @@ func FuzzAnswers(f *testing.F) {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		_, _ = ParseStat(b)
-		_, _ = ParseSnapshotStatus(b)
-		if sums, err := ParseSums(b); err == nil {
+		_, _ = nodeops.ParseStat(b)
+		_, _ = nodeops.ParseSnapshotStatus(b)
+		if sums, err := nodeops.ParseSums(b); err == nil {
 			for _, s := range sums {
 				if script.CheckSHA256(s.SHA256) != nil {
 					t.Errorf("took %q for a sum", s.SHA256)
 				}
 			}
 		}
-		if c, err := ParseCheckSnapshot(b); err == nil && script.CheckSHA256(c.SHA256) != nil {
+		if c, err := nodeops.ParseCheckSnapshot(b); err == nil && script.CheckSHA256(c.SHA256) != nil {
 			t.Errorf("took %q for a sum", c.SHA256)
 		}
-		if members, err := ParseMemberList(b); err == nil && len(members) == 0 {
+		if members, err := nodeops.ParseMemberList(b); err == nil && len(members) == 0 {
 			t.Error("no members and no error")
 		}
 		if _, alarm, ok := parseAlarm(string(b)); ok && strings.Trim(alarm, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != "" {
@@ -182,7 +182,7 @@ func FuzzCerts(f *testing.F) {
 	f.Add([]byte("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"), leaf, key)
 	f.Fuzz(func(t *testing.T, cert, ca, key []byte) {
 		for _, use := range []string{"server", "ca"} {
-			c := CertFacts{Use: use}
+			c := nodeops.CertFacts{Use: use}
 			certs := nodeops.ParseCert(&c, cert)
 			if (len(certs) == 0) != (c.Error != "") {
 				t.Fatalf("%d certificates, error %q", len(certs), c.Error)
@@ -216,14 +216,14 @@ func FuzzSnapshotName(f *testing.F) {
 	f.Add("etcd_snapshot_nova-5.1.1_k8s-1.27.11+k3s1_2024-02-30_081538.db")
 	f.Add("12 1700000000 /var/backups/etcd_snapshot_nova-v5_k8s-v1_2024-06-14_081538.db\n-5 99999999999999 /tmp/a b.tgz")
 	f.Fuzz(func(t *testing.T, name string) {
-		if s, ok := ParseSnapshotName(name); ok {
-			again, ok := ParseSnapshotName(s.String())
+		if s, ok := nodeops.ParseSnapshotName(name); ok {
+			again, ok := nodeops.ParseSnapshotName(s.String())
 			if !ok || again != s {
 				t.Errorf("%q: %+v is written as %q", name, s, s.String())
 			}
 		}
-		if v, ok := ParseVersion(name); ok {
-			if w, ok := ParseVersion(v.String()); !ok || v != w {
+		if v, ok := nodeops.ParseVersion(name); ok {
+			if w, ok := nodeops.ParseVersion(v.String()); !ok || v != w {
 				t.Errorf("%q: %v", name, v)
 			}
 		}

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/test/testkit/labtest"
@@ -92,7 +94,7 @@ func (c *localConn) Dial(ctx context.Context, network, addr string) (net.Conn, e
 // cluster is real etcd, each member under the root folder of a node.
 type cluster struct {
 	t     testing.TB
-	cfg   Config
+	cfg   nodeops.Config
 	nodes []remote.Node
 	procs map[string]*testkit.Process
 	conns map[string]*localConn
@@ -111,7 +113,7 @@ func (c *cluster) Conn(_ context.Context, node string) (remote.Conn, error) {
 func newCluster(t testing.TB, n int) *cluster {
 	t.Helper()
 	c := &cluster{t: t, procs: map[string]*testkit.Process{}, conns: map[string]*localConn{}, down: map[string]error{}}
-	c.cfg = Config{
+	c.cfg = nodeops.Config{
 		Cluster: "test", Environment: "lab", Platform: "systemd", Unit: "etcd.service",
 		EnvFile: "/etc/etcd.env", BinDir: "/opt/etcd", SnapshotDirs: []string{"/tmp"},
 	}
@@ -181,7 +183,7 @@ func (c *cluster) node(name string) remote.Node { return c.conns[name].node }
 func (c *cluster) start(name string) {
 	c.t.Helper()
 	root := c.node(name).Root
-	values, err := ParseEnv([]byte(read(c.t, filepath.Join(root, "etc/etcd.env"))))
+	values, err := etcdconf.ParseEnv([]byte(read(c.t, filepath.Join(root, "etc/etcd.env"))))
 	testkit.Must(c.t, err)
 	p := exec.Command(filepath.Join(root, "opt/etcd/etcd"))
 	for k, v := range values {
@@ -210,7 +212,7 @@ func (c *cluster) waitHealthy(name string) {
 // ctl runs the node's own etcdctl with its own env file.
 func (c *cluster) ctl(name string, args ...string) (string, error) {
 	root := c.node(name).Root
-	values, err := ParseEnv([]byte(read(c.t, filepath.Join(root, "etc/etcd.env"))))
+	values, err := etcdconf.ParseEnv([]byte(read(c.t, filepath.Join(root, "etc/etcd.env"))))
 	if err != nil {
 		return "", err
 	}

@@ -102,7 +102,7 @@ func (k KubernetesFacts) SilentSince(revision int64) []string {
 
 // listAPIAddresses are those under which the node's API server may write. As a rule it is the
 // one that etcd's peers use too.
-func listAPIAddresses(n NodeFacts) []string {
+func listAPIAddresses(n nodeops.NodeFacts) []string {
 	all := []string{n.Address}
 	for _, raw := range slices.Concat(n.Env.PeerURLs(), n.Env.ClientURLs()) {
 		if u, err := url.Parse(raw); err == nil {
@@ -115,7 +115,7 @@ func listAPIAddresses(n NodeFacts) []string {
 // NotWriting are those of some nodes whose API server has not been seen to write after a
 // revision. One may write under an address that is told nowhere else; so an entry that is
 // nobody's counts for a node without any.
-func (k KubernetesFacts) NotWriting(revision int64, nodes []NodeFacts) []string {
+func (k KubernetesFacts) NotWriting(revision int64, nodes []nodeops.NodeFacts) []string {
 	taken := map[string]bool{}
 	var silent, nameless []string
 	for _, n := range nodes {
@@ -142,11 +142,11 @@ func (k KubernetesFacts) NotWriting(revision int64, nodes []NodeFacts) []string 
 // Kubernetes reads these signs of life through the endpoint of a node, as they were at a
 // revision (0: now). Nothing is asked of the other members, so that it works without
 // quorum. It needs a Collect before it. ErrCompacted when the revision is.
-func (c *Collector) Kubernetes(ctx context.Context, n NodeFacts, revision int64) (KubernetesFacts, error) {
+func (c *Collector) Kubernetes(ctx context.Context, n nodeops.NodeFacts, revision int64) (KubernetesFacts, error) {
 	return c.clients.readKubernetes(ctx, n, revision)
 }
 
-func (p *clientPool) readKubernetes(ctx context.Context, n NodeFacts, revision int64) (KubernetesFacts, error) {
+func (p *clientPool) readKubernetes(ctx context.Context, n nodeops.NodeFacts, revision int64) (KubernetesFacts, error) {
 	e, err := p.endpointOf(n)
 	if err != nil {
 		return KubernetesFacts{}, fmt.Errorf("reading Kubernetes heartbeats: %w", err)
@@ -165,7 +165,7 @@ func (p *clientPool) readKubernetes(ctx context.Context, n NodeFacts, revision i
 // fillKubernetes asks the member that has the most. What cannot be read is left out.
 func (p *clientPool) fillKubernetes(ctx context.Context, f *Facts) {
 	f.Kubernetes = KubernetesFacts{}
-	var best NodeFacts
+	var best nodeops.NodeFacts
 	for _, n := range f.Nodes {
 		if n.Endpoint.Answers && n.Endpoint.Revision > best.Endpoint.Revision {
 			best = n

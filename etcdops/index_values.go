@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/remote"
 )
@@ -35,7 +36,7 @@ func (c *Collector) IndexValues(ctx context.Context, f Facts, of Copy) (etcddb.I
 func listLasting(x etcddb.Index) (positions []int) {
 	registry := objects.Registry(x)
 	for i, c := range x.Changes {
-		if o, ok := objects.Of(registry, c.Key); ok && !o.Fleeting() {
+		if o, ok := kubeobject.Of(registry, c.Key); ok && !o.Fleeting() {
 			positions = append(positions, i)
 		}
 	}

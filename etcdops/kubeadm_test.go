@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -39,14 +40,14 @@ func TestPlaneIsTakenOffWhole(t *testing.T) {
 	}
 	t.Setenv("PATH", tools+":"+os.Getenv("PATH"))
 	for _, shell := range shells(t) {
-		look := func(dir string) NodeFacts {
-			out, errOut, status := runScript(shell, "", "probe.sh", probeCommand(Config{}, remote.Node{Root: dir}, "MARK", nil, "").Argv[4:]...)
+		look := func(dir string) nodeops.NodeFacts {
+			out, errOut, status := runScript(shell, "", "probe.sh", probeCommand(nodeops.Config{}, remote.Node{Root: dir}, "MARK", nil, "").Argv[4:]...)
 			if status != 0 {
 				t.Fatalf("%v: status %d, %s", shell, status, errOut)
 			}
-			n := NodeFacts{Node: "n", Reachable: true, Root: dir}
+			n := nodeops.NodeFacts{Node: "n", Reachable: true, Root: dir}
 			o := probeOutput{parts: splitProbe([]byte(out), "MARK"), sent: time.Now(), first: time.Now()}
-			o.fill(&n, Config{})
+			o.fill(&n, nodeops.Config{})
 			return n
 		}
 		dir := tree(t, map[string]string{
@@ -56,7 +57,7 @@ func TestPlaneIsTakenOffWhole(t *testing.T) {
 		})
 		manifests := dir + "/etc/kubernetes/manifests/"
 		before := listing(t, dir)
-		hold := append([]string{"hold", dir, "0", APIServerName}, Watchers()...)
+		hold := append([]string{"hold", dir, "0", nodeops.APIServerName}, nodeops.Watchers()...)
 		_, errOut, status := runScript(shell, "", "hold-pod.sh", hold...)
 		if status != script.Refused || !strings.Contains(errOut, "kube-scheduler.yaml.bak is a manifest of kube-scheduler too") {
 			t.Errorf("%v: status %d, %s", shell, status, errOut)
@@ -64,7 +65,7 @@ func TestPlaneIsTakenOffWhole(t *testing.T) {
 		if after := listing(t, dir); !reflect.DeepEqual(after, before) {
 			t.Errorf("%v: refused, and changed:\n%v\n%v", shell, before, after)
 		}
-		if got, want := look(dir).Plane, []PlaneFacts{{Name: "kube-scheduler", Rival: manifests + "kube-scheduler.yaml.bak"}}; !reflect.DeepEqual(got, want) {
+		if got, want := look(dir).Plane, []nodeops.PlaneFacts{{Name: "kube-scheduler", Rival: manifests + "kube-scheduler.yaml.bak"}}; !reflect.DeepEqual(got, want) {
 			t.Errorf("%v: %+v, want %+v", shell, got, want)
 		}
 
@@ -76,10 +77,10 @@ func TestPlaneIsTakenOffWhole(t *testing.T) {
 			t.Fatalf("%v: status %d, %s", shell, status, errOut)
 		}
 		n := look(dir)
-		if got := n.HeldPlane(); !reflect.DeepEqual(got, []string{APIServerName, "kube-scheduler"}) {
+		if got := n.HeldPlane(); !reflect.DeepEqual(got, []string{nodeops.APIServerName, "kube-scheduler"}) {
 			t.Errorf("%v: held are %v", shell, got)
 		}
-		line := Host{Facts: n}.Plane().LetGoByHand()
+		line := nodeops.Host{Facts: n}.Plane().LetGoByHand()
 		if out, err := exec.Command("sh", "-c", line+" && rmdir "+remote.Quote(dir+"/etc/kubernetes/novatui")).CombinedOutput(); err != nil {
 			t.Errorf("%v: %s: %v, %s", shell, line, err, out)
 		}

@@ -61,7 +61,7 @@ func labCluster(t testing.TB, o lab.Options) (*Collector, sshConns, *lab.Lab) {
 		t.Cleanup(func() { _ = conn.Close() })
 		conns.conns[n.Name] = conn
 	}
-	cfg := Config{
+	cfg := nodeops.Config{
 		Cluster: file.Name, Environment: file.Environment, Platform: file.Platform,
 		Unit: file.Etcd.Unit, EnvFile: file.Etcd.EnvFile, BinDir: file.Etcd.BinDir,
 		SnapshotDirs: file.SnapshotDirs, Readyz: file.Readyz,
@@ -71,7 +71,7 @@ func labCluster(t testing.TB, o lab.Options) (*Collector, sshConns, *lab.Lab) {
 	return c, conns, l
 }
 
-func (s sshConns) run(t testing.TB, h Host, c remote.Command, err error) remote.Result {
+func (s sshConns) run(t testing.TB, h nodeops.Host, c remote.Command, err error) remote.Result {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
@@ -83,7 +83,7 @@ func (s sshConns) run(t testing.TB, h Host, c remote.Command, err error) remote.
 	return res
 }
 
-func (s sshConns) must(t testing.TB, h Host, c remote.Command, err error) string {
+func (s sshConns) must(t testing.TB, h nodeops.Host, c remote.Command, err error) string {
 	t.Helper()
 	res := s.run(t, h, c, err)
 	if err := res.Check(h.Facts.Node, c); err != nil {

@@ -51,7 +51,7 @@ type Loss struct {
 }
 
 // FindLoss returns the evidence that the data which a member serves is not the cluster's.
-func (f Facts) FindLoss(e EndpointFacts) Loss {
+func (f Facts) FindLoss(e nodeops.EndpointFacts) Loss {
 	k := e.Kubernetes
 	k.Absent = e.LacksKubernetes()
 	loss := f.findLoss(k, f.CollectedAt)
@@ -108,7 +108,7 @@ func (c Copy) IsRestoredAlone() bool {
 }
 
 // servesOwnAPI reports whether the node's API server keeps its objects in this etcd, and not only its events.
-func servesOwnAPI(n NodeFacts) bool {
+func servesOwnAPI(n nodeops.NodeFacts) bool {
 	ours := portsOf(n.Env.ClientURLs())
 	return n.Platform.Traits().Pods || slices.ContainsFunc(portsOf(n.APIEtcd), func(port string) bool { return slices.Contains(ours, port) })
 }
@@ -159,7 +159,7 @@ func MarkEmptyFiles(list []Copy) {
 }
 
 // isOwnCA reports whether kubeadm made a CA for this cluster alone. A company's CA may have any age.
-func isOwnCA(c CertFacts) bool {
+func isOwnCA(c nodeops.CertFacts) bool {
 	return strings.HasSuffix(c.Use, "ca") && c.Error == "" && c.Subject == c.Issuer &&
 		slices.ContainsFunc([]string{"CN=kubernetes", "CN=etcd-ca"}, func(name string) bool { return strings.Contains(c.Subject, name) })
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func TestEmptyCopiesAreNoBackups(t *testing.T) {
@@ -24,7 +25,7 @@ func TestEmptyCopiesAreNoBackups(t *testing.T) {
 			snapshot("/not-kubernetes", etcddb.Kubernetes{}),
 		}
 	}
-	onNodes := Facts{CollectedAt: now, Nodes: []NodeFacts{{Node: "m1"}}, Members: []Member{{PeerURLs: peers}}, Copies: CopiesFacts{LookedAt: now, List: list()}}
+	onNodes := Facts{CollectedAt: now, Nodes: []nodeops.NodeFacts{{Node: "m1"}}, Members: []nodeops.Member{{PeerURLs: peers}}, Copies: CopiesFacts{LookedAt: now, List: list()}}
 	onNodes.markEmptyCopies()
 	here := list()
 	MarkEmptyFiles(here)
@@ -36,7 +37,7 @@ func TestEmptyCopiesAreNoBackups(t *testing.T) {
 	if offered := onNodes.Snapshots(); len(offered) != 2 || offered[0].Path != "/good" {
 		t.Errorf("offered for a restore: %+v", offered)
 	}
-	if loss := onNodes.FindLoss(EndpointFacts{Kubernetes: here[0].Kubernetes}); loss.Copy.Path != "/good" {
+	if loss := onNodes.FindLoss(nodeops.EndpointFacts{Kubernetes: here[0].Kubernetes}); loss.Copy.Path != "/good" {
 		t.Errorf("the objects are said to be in %q", loss.Copy.Path)
 	}
 }
@@ -49,7 +50,7 @@ func TestYoungerClusterElsewhereIsNeitherEmptyNorPreferred(t *testing.T) {
 		return Copy{Copy: etcddb.Copy{Kind: etcddb.Snapshot, Path: uid, Condition: etcddb.Whole, Keys: 300, PeerURLs: []string{peer}, Kubernetes: k}}
 	}
 	for peer, want := range map[string]bool{own: true, defaultPeerURL: true, "https://10.9.0.1:2380": false} {
-		f := Facts{CollectedAt: now, Members: []Member{{PeerURLs: []string{own}}}}
+		f := Facts{CollectedAt: now, Members: []nodeops.Member{{PeerURLs: []string{own}}}}
 		f.Copies.List = []Copy{snapshot(peer, "younger", now.Add(-2*time.Hour)), snapshot(own, "ours", now.Add(-9*time.Hour))}
 		if f.markEmptyCopies(); f.Copies.List[0].Empty != want {
 			t.Errorf("with the peer %s: empty is %t", peer, !want)
@@ -63,7 +64,7 @@ func TestYoungerClusterElsewhereIsNeitherEmptyNorPreferred(t *testing.T) {
 func TestNodesLeftOutOfARestoreAreNoReference(t *testing.T) {
 	var f Facts
 	for i, token := range []string{"prod", "prod", "prod-novatui-20261103-140000"} {
-		n := NodeFacts{Node: fmt.Sprint("m", i+1)}
+		n := nodeops.NodeFacts{Node: fmt.Sprint("m", i+1)}
 		n.Env.Values = map[string]string{"ETCD_INITIAL_CLUSTER_TOKEN": token}
 		n.Endpoint.Answers, n.Endpoint.Healthy, n.Endpoint.ClusterID = true, true, token
 		f.Nodes = append(f.Nodes, n)
@@ -89,7 +90,7 @@ func TestNoSnapshotIsClaimedOnlyAfterASearch(t *testing.T) {
 }
 
 func TestIncompleteSearchKeepsWhatTheProbeSaw(t *testing.T) {
-	f := Facts{Nodes: []NodeFacts{{Node: "m1", Snapshots: []Snapshot{{Node: "m1", Path: "/backup/found"}, {Node: "m1", Path: "/backup/missed"}}}}}
+	f := Facts{Nodes: []nodeops.NodeFacts{{Node: "m1", Snapshots: []nodeops.Snapshot{{Node: "m1", Path: "/backup/found"}, {Node: "m1", Path: "/backup/missed"}}}}}
 	f.Copies = CopiesFacts{
 		LookedAt: time.Now(), Unsearched: map[string][]string{"m1": {"/backup"}},
 		List: []Copy{{Copy: etcddb.Copy{Node: "m1", Kind: etcddb.Snapshot, Path: "/backup/found"}}},

@@ -27,7 +27,7 @@ func mergeMembers(f *Facts, answers map[string]answer) {
 	f.Members, f.MembersFrom = nil, ""
 	nodeops.MarkTwins(f.Nodes)
 	main := mainCluster(f, answers)
-	var best *NodeFacts
+	var best *nodeops.NodeFacts
 	for i := range f.Nodes {
 		n := &f.Nodes[i]
 		if n.Endpoint.ClusterID != main || main == "" {
@@ -63,20 +63,20 @@ func seatMembers(f *Facts) {
 	}
 	spreadAlike(f)
 	matchLast(f)
-	order := func(m Member) int {
-		i := slices.IndexFunc(f.Nodes, func(n NodeFacts) bool { return n.Node == m.Node })
+	order := func(m nodeops.Member) int {
+		i := slices.IndexFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Node == m.Node })
 		if i < 0 {
 			return len(f.Nodes)
 		}
 		return i
 	}
-	slices.SortStableFunc(f.Members, func(a, b Member) int { return order(a) - order(b) })
+	slices.SortStableFunc(f.Members, func(a, b nodeops.Member) int { return order(a) - order(b) })
 }
 
 // seat finds the node of each member.
 func seat(f *Facts) {
 	// A node whose member's address is said has no other.
-	unsaid := slices.DeleteFunc(slices.Clone(f.Nodes), func(n NodeFacts) bool {
+	unsaid := slices.DeleteFunc(slices.Clone(f.Nodes), func(n nodeops.NodeFacts) bool {
 		_, said := f.Config.Members[n.Node]
 		return said && len(n.Env.PeerURLs()) == 0
 	})
@@ -88,7 +88,7 @@ func seat(f *Facts) {
 }
 
 // saidNode finds the node on which the cluster file has a member, by its peer URL.
-func (f Facts) saidNode(m Member) string {
+func (f Facts) saidNode(m nodeops.Member) string {
 	for _, n := range f.Nodes {
 		if u, said := f.Config.Members[n.Node]; said && slices.ContainsFunc(m.PeerURLs, func(p string) bool { return nodeops.IsSameURL(p, u.Peer) }) {
 			return n.Node
@@ -105,7 +105,7 @@ func dropForeignAnswers(f *Facts) {
 		e := &f.Nodes[i].Endpoint
 		for _, m := range f.Members {
 			if e.Answers && m.ID == e.MemberID && m.Node != "" && m.Node != f.Nodes[i].Node {
-				*e = EndpointFacts{ClientURL: e.ClientURL, Asked: true, Via: e.Via, Error: "the member of " + m.Node + " answers at " + e.ClientURL}
+				*e = nodeops.EndpointFacts{ClientURL: e.ClientURL, Asked: true, Via: e.Via, Error: "the member of " + m.Node + " answers at " + e.ClientURL}
 			}
 		}
 	}
@@ -116,7 +116,7 @@ func dropForeignAnswers(f *Facts) {
 // no member any more (it was removed, or a restored snapshot brought the alarm along)
 // has no node; its alarms go to the first that tells of them.
 func adoptAlarms(f *Facts) {
-	teller := slices.IndexFunc(f.Nodes, func(n NodeFacts) bool { return n.Endpoint.Answers })
+	teller := slices.IndexFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Endpoint.Answers })
 	if teller < 0 {
 		return
 	}
@@ -127,7 +127,7 @@ func adoptAlarms(f *Facts) {
 		}
 		of := teller
 		for _, m := range f.Members {
-			if i := slices.IndexFunc(f.Nodes, func(n NodeFacts) bool { return n.Node == m.Node }); m.ID == nodeops.FormatID(id) && i >= 0 {
+			if i := slices.IndexFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Node == m.Node }); m.ID == nodeops.FormatID(id) && i >= 0 {
 				of = i
 			}
 		}
@@ -191,7 +191,7 @@ func matchLast(f *Facts) {
 	}
 }
 
-func knowsMore(a, b EndpointFacts) bool {
+func knowsMore(a, b nodeops.EndpointFacts) bool {
 	if a.RaftTerm != b.RaftTerm {
 		return a.RaftTerm > b.RaftTerm
 	}
@@ -222,17 +222,17 @@ func mainCluster(f *Facts, answers map[string]answer) string {
 }
 
 // envMembers is the union of the env files' initial clusters, without ids.
-func envMembers(nodes []NodeFacts) []Member {
-	var members []Member
+func envMembers(nodes []nodeops.NodeFacts) []nodeops.Member {
+	var members []nodeops.Member
 	for _, n := range nodes {
 		for _, part := range etcdconf.SplitList(n.InitialCluster()) {
 			name, peer, ok := strings.Cut(part, "=")
 			if !ok {
 				continue
 			}
-			i := slices.IndexFunc(members, func(m Member) bool { return m.Name == name })
+			i := slices.IndexFunc(members, func(m nodeops.Member) bool { return m.Name == name })
 			if i < 0 {
-				members = append(members, Member{Name: name})
+				members = append(members, nodeops.Member{Name: name})
 				i = len(members) - 1
 			}
 			if !slices.Contains(members[i].PeerURLs, peer) {
@@ -246,7 +246,7 @@ func envMembers(nodes []NodeFacts) []Member {
 // nodeOf finds the node of a member: by the peer URL that its env file
 // advertises, or will with its new address; or, where the env file could not be read, by the node's address
 // standing in a peer URL.
-func nodeOf(nodes []NodeFacts, m Member) string {
+func nodeOf(nodes []nodeops.NodeFacts, m nodeops.Member) string {
 	for _, n := range nodes {
 		for _, u := range n.Env.PeerURLs() {
 			if slices.ContainsFunc(m.PeerURLs, func(p string) bool { return nodeops.IsSameURL(p, u) }) {

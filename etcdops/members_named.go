@@ -31,7 +31,7 @@ func seatNamed(f *Facts) {
 
 // matchesMember: its etcd answers under the member's id, or clients are told the same address. A
 // membership that only settings tell has nothing but names, which is how etcd reads it too.
-func matchesMember(n NodeFacts, m Member) bool {
+func matchesMember(n nodeops.NodeFacts, m nodeops.Member) bool {
 	return m.ID == "" || n.Distro.HasMember() || n.Endpoint.Answers && n.Endpoint.MemberID == m.ID || advertisesMember(n, m)
 }
 
@@ -62,7 +62,7 @@ func seatExchanged(f *Facts) {
 }
 
 // advertisesMember reports whether the settings of a node give clients an address of a member.
-func advertisesMember(n NodeFacts, m Member) bool {
+func advertisesMember(n nodeops.NodeFacts, m nodeops.Member) bool {
 	return slices.ContainsFunc(n.Env.ClientURLs(), func(u string) bool {
 		return slices.ContainsFunc(m.ClientURLs, func(c string) bool { return nodeops.IsSameURL(c, u) })
 	})

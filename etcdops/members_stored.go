@@ -35,7 +35,7 @@ func (a *nodeAccess) readStoredMembers(ctx context.Context, f Facts) map[string]
 		return nil
 	}
 	lists := make([][]etcddb.ListedMember, len(f.Nodes))
-	remote.Each(f.Nodes, func(i int, n NodeFacts) (err error) {
+	remote.Each(f.Nodes, func(i int, n nodeops.NodeFacts) (err error) {
 		if n.Log.Known() && !n.Endpoint.Answers {
 			request := &protocol.Members{WAL: n.WAL.Actual(), Snap: path.Join(n.Data.Actual(), "member/snap")}
 			lists[i], err = queryAgent(ctx, a, n, request, callLimits{timeout: copiesLimit, work: readFor, maxOutput: copiesOutput})
@@ -52,7 +52,7 @@ func (a *nodeAccess) readStoredMembers(ctx context.Context, f Facts) map[string]
 }
 
 // findStoredMembers returns the list in a node's WAL, or else in its database.
-func (f Facts) findStoredMembers(n NodeFacts) []etcddb.ListedMember {
+func (f Facts) findStoredMembers(n nodeops.NodeFacts) []etcddb.ListedMember {
 	if stored := f.Copies.Stored[n.Node]; len(stored.Members) > 0 && stored.MemberID == n.Log.MemberID {
 		return stored.Members
 	}
@@ -83,14 +83,14 @@ func (f *Facts) adoptStoredMembers() {
 	adopted.Members, adopted.MembersFrom = nil, FromData
 	for _, m := range f.findStoredMembers(best) {
 		// A restored member is stored without a name until it has published one.
-		if i := slices.IndexFunc(configured, func(c Member) bool { return slices.Equal(c.PeerURLs, m.PeerURLs) }); i >= 0 && m.Name == "" {
+		if i := slices.IndexFunc(configured, func(c nodeops.Member) bool { return slices.Equal(c.PeerURLs, m.PeerURLs) }); i >= 0 && m.Name == "" {
 			m.Name = configured[i].Name
 		}
-		adopted.Members = append(adopted.Members, Member{ID: m.ID, Name: m.Name, PeerURLs: m.PeerURLs, ClientURLs: m.ClientURLs, Learner: m.Learner})
+		adopted.Members = append(adopted.Members, nodeops.Member{ID: m.ID, Name: m.Name, PeerURLs: m.PeerURLs, ClientURLs: m.ClientURLs, Learner: m.Learner})
 	}
 	seatMembers(&adopted)
 	// The list may be that of a member which was made a cluster of its own, while the others run where we cannot look.
-	dropsUnseen := slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool {
+	dropsUnseen := slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
 		_, wasListed := f.MemberOf(n.Node)
 		_, isListed := adopted.MemberOf(n.Node)
 		return !n.Reachable && wasListed && !isListed
@@ -118,8 +118,8 @@ func (f Facts) dropsQuorum() bool {
 
 // chooseListingNode returns the node with the newest member list of the cluster that most nodes' data belongs to. There
 // is none where two clusters have as many.
-func (f Facts) chooseListingNode() (best NodeFacts, found bool) {
-	var nodes []NodeFacts
+func (f Facts) chooseListingNode() (best nodeops.NodeFacts, found bool) {
+	var nodes []nodeops.NodeFacts
 	count := map[string]int{}
 	for _, n := range f.Nodes {
 		if own, _ := f.Copies.Of(n.Node); len(f.listRunningIDs(n)) > 0 && own.Descent != etcddb.OfOther && own.Descent != etcddb.OfAncestor {
@@ -140,7 +140,7 @@ func (f Facts) chooseListingNode() (best NodeFacts, found bool) {
 	return best, found
 }
 
-func (f Facts) hasLaterData(a, b NodeFacts) bool {
+func (f Facts) hasLaterData(a, b nodeops.NodeFacts) bool {
 	own, _ := f.Copies.Of(a.Node)
 	other, _ := f.Copies.Of(b.Node)
 	return max(a.Log.Commit, own.Applied) > max(b.Log.Commit, other.Applied)

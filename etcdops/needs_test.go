@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/test/testkit/labtest"
 )
@@ -28,10 +29,10 @@ func TestLockedPlaces(t *testing.T) {
 			unlock = labtest.Locked(t, filepath.Join(dir, c.locked))
 		}
 		for _, shell := range shells(t) {
-			cmd := probeCommand(Config{EnvFile: "/etc/default/etcd"}, remote.Node{Root: dir}, "MARK", nil, "")
+			cmd := probeCommand(nodeops.Config{EnvFile: "/etc/default/etcd"}, remote.Node{Root: dir}, "MARK", nil, "")
 			out, errOut, status := runScript(shell, "", "probe.sh", cmd.Argv[4:]...)
-			var n NodeFacts
-			probeOutput{parts: splitProbe([]byte(out), "MARK"), sent: time.Now(), first: time.Now()}.fill(&n, Config{})
+			var n nodeops.NodeFacts
+			probeOutput{parts: splitProbe([]byte(out), "MARK"), sent: time.Now(), first: time.Now()}.fill(&n, nodeops.Config{})
 			want := c.want
 			if want != "" {
 				want = dir + want

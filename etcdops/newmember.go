@@ -17,27 +17,27 @@ import (
 // Spare reports whether a machine never took part in the cluster, as far as is seen: it has nothing
 // of etcd, or only what a join lays there before it starts anything. Then the unit is there, not
 // enabled and not started, and there are no data, neither in their place nor set aside.
-func (f Facts) Spare(n NodeFacts) bool {
+func (f Facts) Spare(n nodeops.NodeFacts) bool {
 	m, listed := f.MemberOf(n.Node)
 	s := n.Service
-	prepared := n.Platform == PlatformSystemd && s.Enabled == "disabled" && !s.Up() && !s.Running() && !s.Held &&
+	prepared := n.Platform == nodeops.PlatformSystemd && s.Enabled == "disabled" && !s.Up() && !s.Running() && !s.Held &&
 		n.LacksLog() && !n.Data.HasMember && len(n.Asides) == 0
 	return len(f.Members) > 0 && (!listed || m.Unstarted()) && (n.Bare() || prepared)
 }
 
 // IsRetired reports whether a node was taken out of the cluster on purpose: etcd's own member list does not have it, and its
 // unit is stopped and disabled, or masked by somebody else than novatui.
-func (f Facts) IsRetired(n NodeFacts) bool {
+func (f Facts) IsRetired(n nodeops.NodeFacts) bool {
 	_, listed := f.MemberOf(n.Node)
-	isKnown := len(f.Members) > 0 && f.MembersFrom != FromEnv && !slices.ContainsFunc(f.Members, func(m Member) bool { return m.Node == "" })
+	isKnown := len(f.Members) > 0 && f.MembersFrom != FromEnv && !slices.ContainsFunc(f.Members, func(m nodeops.Member) bool { return m.Node == "" })
 	s := n.Service
-	return isKnown && !listed && n.Platform == PlatformSystemd && s.Down() && !s.HeldByUs && (s.Held || s.Enabled == "disabled") && !f.Spare(n)
+	return isKnown && !listed && n.Platform == nodeops.PlatformSystemd && s.Down() && !s.HeldByUs && (s.Held || s.Enabled == "disabled") && !f.Spare(n)
 }
 
 // SetUpLike foresees the facts of a machine without etcd, once it is set up like a healthy
 // member: the same layout and the same settings, with this machine's names, addresses and
 // paths in the place of the other's. Where these cannot be known, lack says what is missing.
-func (f Facts) SetUpLike(n, like NodeFacts) (foreseen NodeFacts, lack msg.Msg) {
+func (f Facts) SetUpLike(n, like nodeops.NodeFacts) (foreseen nodeops.NodeFacts, lack msg.Msg) {
 	peer, client, lack := f.urlsFor(n, like)
 	if !lack.Zero() {
 		return n, lack
@@ -55,10 +55,10 @@ func (f Facts) SetUpLike(n, like NodeFacts) (foreseen NodeFacts, lack msg.Msg) {
 		return n, msg.M("join.address.listen", "node", n.Node, "url", foreign, "like", like.Node)
 	}
 	foreseen = n
-	foreseen.Platform = PlatformSystemd
-	foreseen.Env = EnvFacts{Path: s.path(like.Env.Path), Exists: true, Values: values}
+	foreseen.Platform = nodeops.PlatformSystemd
+	foreseen.Env = etcdconf.EnvFacts{Path: s.path(like.Env.Path), Exists: true, Values: values}
 	// Missing until systemd has started it for the first time.
-	foreseen.Service = ServiceFacts{Name: like.Service.Name, User: like.Service.User, Missing: true}
+	foreseen.Service = nodeops.ServiceFacts{Name: like.Service.Name, User: like.Service.User, Missing: true}
 	foreseen.Versions = like.Versions
 	v := &foreseen.Versions
 	for _, p := range []*string{&v.EtcdPath, &v.EtcdctlPath, &v.EtcdutlPath} {
@@ -68,15 +68,15 @@ func (f Facts) SetUpLike(n, like NodeFacts) (foreseen NodeFacts, lack msg.Msg) {
 	return foreseen, msg.Msg{}
 }
 
-func likeDir(d DirFacts, path string) DirFacts {
-	return DirFacts{Path: path, Exists: true, Empty: true, Owner: d.Owner, Group: d.Group, Mode: d.Mode, SELinux: d.SELinux}
+func likeDir(d nodeops.DirFacts, path string) nodeops.DirFacts {
+	return nodeops.DirFacts{Path: path, Exists: true, Empty: true, Owner: d.Owner, Group: d.Group, Mode: d.Mode, SELinux: d.SELinux}
 }
 
 // urlsFor are the peer and client URLs that etcd shall have on a machine: those that the
 // cluster file says; those of the member that the machine had before it was set up anew; or
 // the other member's with this machine's address, where the cluster file has the addresses
 // that etcd uses.
-func (f Facts) urlsFor(n, like NodeFacts) (peer, client []string, lack msg.Msg) {
+func (f Facts) urlsFor(n, like nodeops.NodeFacts) (peer, client []string, lack msg.Msg) {
 	if u, said := f.Config.Members[n.Node]; said {
 		return []string{u.Peer}, []string{u.Client}, lack
 	}
@@ -145,13 +145,13 @@ func listensElsewhere(values map[string]string, own []string) string {
 
 // nameFor is the name that a machine's member gets: the one that it had; or else one that is
 // made as the other member's is: of the node's name, of the host's, or by counting on.
-func (f Facts) nameFor(n, like NodeFacts) string {
+func (f Facts) nameFor(n, like nodeops.NodeFacts) string {
 	if m, listed := f.MemberOf(n.Node); listed && m.Name != "" {
 		return m.Name
 	}
 	taken := func(name string) bool {
-		return slices.ContainsFunc(f.Members, func(m Member) bool { return m.Name == name }) ||
-			slices.ContainsFunc(f.Nodes, func(o NodeFacts) bool { return o.Node != n.Node && o.Env.Name() == name })
+		return slices.ContainsFunc(f.Members, func(m nodeops.Member) bool { return m.Name == name }) ||
+			slices.ContainsFunc(f.Nodes, func(o nodeops.NodeFacts) bool { return o.Node != n.Node && o.Env.Name() == name })
 	}
 	own := like.Env.Name()
 	if host := n.Host.Hostname; own == like.Host.Hostname && own != like.Node && nodeops.IsWord(host) && !taken(host) {
@@ -182,7 +182,7 @@ func numbered(name string) (stem string, n int) {
 
 // successor puts what belongs to one node in the place of what belongs to another.
 type successor struct {
-	from, to NodeFacts
+	from, to nodeops.NodeFacts
 	name     string      // of the new member
 	urls     [][2]string // of the one, and of the other in its place
 }
@@ -277,7 +277,7 @@ func wordIn(text, word string) int {
 func ReadToolVersion(answer []byte) (string, error) {
 	for line := range strings.Lines(string(answer)) {
 		name, said, ok := strings.Cut(line, "ersion:")
-		if v, isVersion := ParseVersion(said); ok && isVersion && strings.HasPrefix(name, "etcd") {
+		if v, isVersion := nodeops.ParseVersion(said); ok && isVersion && strings.HasPrefix(name, "etcd") {
 			return v.String(), nil
 		}
 	}
@@ -291,7 +291,7 @@ func firstOf(text []byte) string {
 
 // HostsInPlace are the hosts in the addresses of one member's settings, each with the one that
 // stands in its place in another's.
-func HostsInPlace(from, to EnvFacts) [][2]string {
+func HostsInPlace(from, to etcdconf.EnvFacts) [][2]string {
 	var pairs [][2]string
 	for _, list := range [][2][]string{{from.PeerURLs(), to.PeerURLs()}, {from.ClientURLs(), to.ClientURLs()}} {
 		for i := range min(len(list[0]), len(list[1])) {

@@ -4,14 +4,16 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 // TestSetUpLike: names, addresses and paths that belong to one machine do not follow its settings
 // to another one; everything else does.
 func TestSetUpLike(t *testing.T) {
-	like := NodeFacts{
-		Node: "master-1", Address: "10.0.0.1", Host: HostFacts{Hostname: "m1.example"},
-		Env: EnvFacts{Path: "/etc/etcd.env", Exists: true, Values: map[string]string{
+	like := nodeops.NodeFacts{
+		Node: "master-1", Address: "10.0.0.1", Host: nodeops.HostFacts{Hostname: "m1.example"},
+		Env: etcdconf.EnvFacts{Path: "/etc/etcd.env", Exists: true, Values: map[string]string{
 			"ETCD_NAME": "etcd1", "ETCD_DATA_DIR": "/var/lib/etcd",
 			"ETCD_INITIAL_ADVERTISE_PEER_URLS": "https://10.0.0.1:2380", "ETCD_ADVERTISE_CLIENT_URLS": "https://10.0.0.1:2379",
 			"ETCD_LISTEN_CLIENT_URLS":  "https://10.0.0.1:2379,https://127.0.0.1:2379",
@@ -23,7 +25,7 @@ func TestSetUpLike(t *testing.T) {
 	other := like
 	other.Node, other.Address = "master-2", "10.0.0.2"
 	other.Env.Values = map[string]string{"ETCD_NAME": "etcd7"}
-	f := Facts{Nodes: []NodeFacts{like, other, {Node: "db-7", Address: "10.0.0.7", Host: HostFacts{Hostname: "db7.example"}}}}
+	f := Facts{Nodes: []nodeops.NodeFacts{like, other, {Node: "db-7", Address: "10.0.0.7", Host: nodeops.HostFacts{Hostname: "db7.example"}}}}
 	got, lack := f.SetUpLike(f.Nodes[2], like)
 	if !lack.Zero() {
 		t.Fatal(msg.New("en").S(lack))
@@ -54,7 +56,7 @@ func TestSetUpLike(t *testing.T) {
 	}
 
 	// The machine had a member before: it gets the same name and addresses.
-	f.Members = []Member{{ID: "a", Name: "old", Node: "db-7", PeerURLs: []string{"https://10.9.0.7:2380"}, ClientURLs: []string{"https://10.9.0.7:2379"}}}
+	f.Members = []nodeops.Member{{ID: "a", Name: "old", Node: "db-7", PeerURLs: []string{"https://10.9.0.7:2380"}, ClientURLs: []string{"https://10.9.0.7:2379"}}}
 	if got, _ = f.SetUpLike(f.Nodes[2], like); got.Env.Name() != "old" || got.Env.PeerURLs()[0] != "https://10.9.0.7:2380" {
 		t.Errorf("%s at %v", got.Env.Name(), got.Env.PeerURLs())
 	}

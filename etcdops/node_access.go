@@ -12,7 +12,7 @@ import (
 
 // nodeAccess runs read-only commands and the agent on the nodes. It keeps no results.
 type nodeAccess struct {
-	cfg   Config
+	cfg   nodeops.Config
 	conns Conns
 	// programs is nil until UsePrograms.
 	programs *NodePrograms
@@ -20,7 +20,9 @@ type nodeAccess struct {
 	planned atomic.Pointer[Facts]
 }
 
-func (a *nodeAccess) host(n NodeFacts) Host { return Host{Config: a.cfg, Facts: n} }
+func (a *nodeAccess) host(n nodeops.NodeFacts) nodeops.Host {
+	return nodeops.Host{Config: a.cfg, Facts: n}
+}
 
 // run returns the output of a command, or err if the command could not be built.
 func (a *nodeAccess) run(ctx context.Context, node string, cmd remote.Command, err error) ([]byte, error) {
@@ -36,7 +38,7 @@ func (a *nodeAccess) run(ctx context.Context, node string, cmd remote.Command, e
 }
 
 // queryAgent connects to a node, and sends a request to its agent.
-func queryAgent[R any](ctx context.Context, a *nodeAccess, n NodeFacts, q protocol.Query[R], l callLimits) (response R, err error) {
+func queryAgent[R any](ctx context.Context, a *nodeAccess, n nodeops.NodeFacts, q protocol.Query[R], l callLimits) (response R, err error) {
 	conn, err := a.conns.Conn(ctx, n.Node)
 	if err != nil {
 		return response, fmt.Errorf("connecting: %w", err)

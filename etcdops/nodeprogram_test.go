@@ -26,7 +26,7 @@ import (
 // fakeProgram is a program of a few lines, which counts how often it was packed.
 type fakeProgram struct {
 	text   string
-	facts  ProgramFacts
+	facts  nodeops.ProgramFacts
 	mu     sync.Mutex
 	packed int
 }
@@ -36,12 +36,12 @@ const answering = "#!/bin/sh\nshift\ncase $1 in ready) echo ready ;; fail) exit 
 func newFake(t testing.TB, text string) *fakeProgram {
 	t.Helper()
 	sum := sha256.Sum256([]byte(text))
-	return &fakeProgram{text: text, facts: ProgramFacts{
+	return &fakeProgram{text: text, facts: nodeops.ProgramFacts{
 		System: "linux", Processor: "amd64", SizeBytes: int64(len(text)), SHA256: hex.EncodeToString(sum[:]),
 	}}
 }
 
-func (f *fakeProgram) Describe() (ProgramFacts, error) { return f.facts, nil }
+func (f *fakeProgram) Describe() (nodeops.ProgramFacts, error) { return f.facts, nil }
 
 func (f *fakeProgram) Packed() ([]byte, error) {
 	f.mu.Lock()
@@ -55,12 +55,12 @@ func (f *fakeProgram) Packed() ([]byte, error) {
 }
 
 // aNode is a node that is a folder of this machine, and no lab.
-func aNode(t testing.TB) (*localConn, Host) {
+func aNode(t testing.TB) (*localConn, nodeops.Host) {
 	t.Helper()
 	root := tree(t, map[string]string{"etc/hostname": "n\n"})
 	node := remote.Node{Name: "master-1", Root: root}
-	return &localConn{node: node}, Host{Facts: NodeFacts{
-		Node: node.Name, Root: root, Host: HostFacts{Kernel: "Linux 6.1.0-25-amd64", Arch: "x86_64"},
+	return &localConn{node: node}, nodeops.Host{Facts: nodeops.NodeFacts{
+		Node: node.Name, Root: root, Host: nodeops.HostFacts{Kernel: "Linux 6.1.0-25-amd64", Arch: "x86_64"},
 	}}
 }
 
@@ -87,8 +87,8 @@ func broughtOnce(t *testing.T, shell []string) {
 	conn := shellConn{local, shell}
 	own := newFake(t, answering)
 	p := NewNodePrograms(own)
-	asks := slices.Repeat([]OnNode{{Args: []string{"say", "it's", "a $x"}}}, 4)
-	for i, err := range remote.Each(asks, func(_ int, do OnNode) error {
+	asks := slices.Repeat([]nodeops.OnNode{{Args: []string{"say", "it's", "a $x"}}}, 4)
+	for i, err := range remote.Each(asks, func(_ int, do nodeops.OnNode) error {
 		out, err := p.Run(t.Context(), conn, h, do)
 		if err == nil && string(out) != "say it's a $x\n" {
 			err = fmt.Errorf("it said %q", out)
@@ -108,7 +108,7 @@ func broughtOnce(t *testing.T, shell []string) {
 	}
 	// What the program itself says is no reason to do without it.
 	var exit *remote.ExitError
-	if _, err := p.Run(t.Context(), conn, h, OnNode{Args: []string{"fail"}}); !errors.As(err, &exit) || exit.Result.Exit != 7 || errors.Is(err, ErrNoProgram) {
+	if _, err := p.Run(t.Context(), conn, h, nodeops.OnNode{Args: []string{"fail"}}); !errors.As(err, &exit) || exit.Result.Exit != 7 || errors.Is(err, nodeops.ErrNoProgram) {
 		t.Errorf("it ended with status 7: %v", err)
 	}
 	// A power failure left half of it.
@@ -170,13 +170,13 @@ func TestNodeProgramSaysWhyNot(t *testing.T) {
 		reason string
 		text   string // of the program
 		sent   int
-		spoil  func(t *testing.T, conn *localConn, h *Host)
+		spoil  func(t *testing.T, conn *localConn, h *nodeops.Host)
 	}{
-		{reason: "program.machine", spoil: func(_ *testing.T, _ *localConn, h *Host) { h.Facts.Host.Arch = "aarch64" }},
-		{reason: "program.machine", spoil: func(_ *testing.T, _ *localConn, h *Host) { h.Facts.Host.Kernel = "" }},
+		{reason: "program.machine", spoil: func(_ *testing.T, _ *localConn, h *nodeops.Host) { h.Facts.Host.Arch = "aarch64" }},
+		{reason: "program.machine", spoil: func(_ *testing.T, _ *localConn, h *nodeops.Host) { h.Facts.Host.Kernel = "" }},
 		{reason: "program.start", text: "#!/bin/sh\necho 'Illegal instruction'\nexit 132\n", sent: 1},
 		{reason: "program.policy", text: "#!/bin/sh\necho 'sh: novatui: Operation not permitted' >&2\nexit 126\n", sent: 1},
-		{reason: "program.gzip", spoil: func(t *testing.T, conn *localConn, _ *Host) {
+		{reason: "program.gzip", spoil: func(t *testing.T, conn *localConn, _ *nodeops.Host) {
 			dir := t.TempDir()
 			for _, tool := range []string{"sh", "cat", "id", "stat", "readlink", "getent", "awk", "sed", "head", "tr", "df", "grep"} {
 				if at, err := exec.LookPath(tool); err == nil {
@@ -185,7 +185,7 @@ func TestNodeProgramSaysWhyNot(t *testing.T) {
 			}
 			conn.env = []string{"PATH=" + dir}
 		}},
-		{reason: "program.owner", spoil: func(t *testing.T, _ *localConn, h *Host) {
+		{reason: "program.owner", spoil: func(t *testing.T, _ *localConn, h *nodeops.Host) {
 			if err := os.MkdirAll(nodeops.AgentDir(*h), 0o700); err != nil {
 				t.Fatal(err)
 			}
@@ -193,7 +193,7 @@ func TestNodeProgramSaysWhyNot(t *testing.T) {
 				t.Fatal(err)
 			}
 		}},
-		{reason: "program.lab", spoil: func(_ *testing.T, conn *localConn, _ *Host) { conn.env = []string{"NOVATUI_LAB=/x"} }},
+		{reason: "program.lab", spoil: func(_ *testing.T, conn *localConn, _ *nodeops.Host) { conn.env = []string{"NOVATUI_LAB=/x"} }},
 		{reason: "program.noexec", spoil: mountedWith("size=300m,noexec")},
 		{reason: "program.read-only", spoil: mountedWith("size=300m,ro")},
 		{reason: "program.room", spoil: mountedWith("size=64m")},
@@ -206,7 +206,7 @@ func TestNodeProgramSaysWhyNot(t *testing.T) {
 			}
 			err := NewNodePrograms(own).Bring(t.Context(), conn, h)
 			var said msg.Error
-			if !errors.Is(err, ErrNoProgram) || !errors.As(err, &said) || said.Msg.ID != c.reason {
+			if !errors.Is(err, nodeops.ErrNoProgram) || !errors.As(err, &said) || said.Msg.ID != c.reason {
 				t.Fatalf("%v instead of %s", err, c.reason)
 			}
 			for _, lang := range msg.Languages {
@@ -224,8 +224,8 @@ func TestNodeProgramSaysWhyNot(t *testing.T) {
 	}
 }
 
-func mountedWith(options string) func(*testing.T, *localConn, *Host) {
-	return func(t *testing.T, _ *localConn, h *Host) {
+func mountedWith(options string) func(*testing.T, *localConn, *nodeops.Host) {
+	return func(t *testing.T, _ *localConn, h *nodeops.Host) {
 		t.Helper()
 		dir := h.Path("/var/lib")
 		if err := os.MkdirAll(dir, 0o755); err != nil {
@@ -257,7 +257,7 @@ func TestNodeProgramOfALab(t *testing.T) {
 	p, conn := NewNodePrograms(own), conns.conns[h.Facts.Node]
 	for range 2 {
 		began := time.Now()
-		out, err := p.Run(t.Context(), conn, h, OnNode{Args: []string{"copies", "--data", h.Facts.Data.Path}})
+		out, err := p.Run(t.Context(), conn, h, nodeops.OnNode{Args: []string{"copies", "--data", h.Facts.Data.Path}})
 		if err != nil || !strings.Contains(string(out), `"novatui/copies/v1"`) || !strings.Contains(string(out), h.Facts.Data.Path+"/member/snap/db") {
 			t.Errorf("%s, %v", out, err)
 		}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote/script"
 )
 
@@ -54,7 +55,7 @@ func TestOperatorUnwellSince(t *testing.T) {
 		`"status":"False","lastTransitionTime":null`:                   "0001-01-01",
 	} {
 		o := operatorFacts([]pair{
-			{name: operatorKey(PartEtcd), value: []byte(etcdObject)},
+			{name: operatorKey(nodeops.PartEtcd), value: []byte(etcdObject)},
 			{name: healthPrefix + "etcd", value: []byte(`{"status":{"conditions":[` + degraded + `,{"type":"Available",` + available + `}]}}`)},
 		})
 		if got := o.UnwellSince["etcd"].Format(time.DateOnly); got != want {

@@ -32,13 +32,13 @@ func TestOpenShiftIsRead(t *testing.T) {
 		n, _ := probedIn(t, shells(t)[0], map[string]string{
 			dir + "/etcd-pod.yaml": operatedManifest, resources + "etcd-certs/x": "", resources + "etcd-pod-3/etcd-pod.yaml": "{}",
 		}, noUnit)
-		if e := n.Env; n.Platform != PlatformOpenShift || e.Name() != "a" || e.ServerCert().Cert != "/etc/etcd-certs/a.crt" ||
+		if e := n.Env; n.Platform != nodeops.PlatformOpenShift || e.Name() != "a" || e.ServerCert().Cert != "/etc/etcd-certs/a.crt" ||
 			e.InitialCluster() != "a=https://[fd00::1]:2380" || !slices.Equal(n.OpenShift.Images, []string{"etcd@sha256:1"}) {
 			t.Errorf("%s: %s, %+v, %+v", dir, n.Platform, e, n.OpenShift)
 		}
 	}
 	n, _ := probedIn(t, shells(t)[0], map[string]string{resources + "etcd-certs/x": "", "etc/corosync/corosync.conf": ""}, noUnit)
-	if f := (Facts{Config: Config{Platform: "openshift"}, Nodes: []NodeFacts{n}}); !f.Platform().Foreign() {
+	if f := (Facts{Config: nodeops.Config{Platform: "openshift"}, Nodes: []nodeops.NodeFacts{n}}); !f.Platform().Foreign() {
 		t.Errorf("two masters with fencing are taken for %s", f.Platform())
 	}
 }
@@ -57,12 +57,12 @@ func TestPair(t *testing.T) {
 	if out, err := exec.CommandContext(t.Context(), "tar", "-C", dir, "-czf", dir+name, "static-pod-resources").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	look := func(at string) Pair {
+	look := func(at string) nodeops.Pair {
 		out, said, status := runScript(shells(t)[0], "", "pair.sh", dir, at)
 		if status != 0 || strings.Contains(out+said, "c2VjcmV0") {
 			t.Fatalf("status %d: %s%s", status, out, said)
 		}
-		return ParsePair([]byte(out))
+		return nodeops.ParsePair([]byte(out))
 	}
 	if p := look(dir); len(p.Snapshots) != 2 || !p.Whole || p.Key != "5" || len(p.Images) != 4 {
 		t.Errorf("the folder: %+v", p)
@@ -82,14 +82,14 @@ const etcdObject = `{"spec":{"unsupportedConfigOverrides":{"` + nodeops.GuardOve
 
 func TestOperatorFacts(t *testing.T) {
 	o := operatorFacts([]pair{
-		{name: operatorKey(PartEtcd), value: []byte(etcdObject)},
+		{name: operatorKey(nodeops.PartEtcd), value: []byte(etcdObject)},
 		{name: encryptionKey, value: []byte(`{"spec":{"encryption":{"type":"aesgcm"}}}`)},
 		{name: operatorKey("kubeapiserver"), value: []byte(`{"status":{"conditions":[{"type":"Encrypted","reason":"EncryptionCompleted"}]}}`)},
 	})
-	if !o.GuardOff || !o.OtherOverrides || o.Rollouts[PartEtcd].Done || !slices.Equal(o.Encryption.Pending, encrypters[1:]) {
+	if !o.GuardOff || !o.OtherOverrides || o.Rollouts[nodeops.PartEtcd].Done || !slices.Equal(o.Encryption.Pending, encrypters[1:]) {
 		t.Errorf("%+v", o)
 	}
-	if o := operatorFacts([]pair{{name: operatorKey(PartEtcd), value: []byte("k8s:enc:")}}); o.Seen || len(o.Unwell) > 0 {
+	if o := operatorFacts([]pair{{name: operatorKey(nodeops.PartEtcd), value: []byte("k8s:enc:")}}); o.Seen || len(o.Unwell) > 0 {
 		t.Errorf("of what cannot be read: %+v", o)
 	}
 }
@@ -143,9 +143,9 @@ func FuzzOpenShift(f *testing.F) {
 	}
 	f.Add(requestBy(f, certificates.KubeletServingSignerName, "system:node:a", "a", "system:nodes"))
 	f.Fuzz(func(t *testing.T, said []byte) {
-		var e EnvFacts
+		var e etcdconf.EnvFacts
 		_, _ = etcdconf.ReadOpenShiftPod(&e, said)
-		p, o := ParsePair(said), operatorFacts([]pair{{name: operatorKey(PartEtcd), value: said}, {name: encryptionKey, value: said}})
+		p, o := nodeops.ParsePair(said), operatorFacts([]pair{{name: operatorKey(nodeops.PartEtcd), value: said}, {name: encryptionKey, value: said}})
 		shown := append(p.Images, e.Masters, p.Key, o.Encryption.Cipher)
 		requests, _ := ParseNodeRequests(said, []byte(twoNodes), nil)
 		for _, r := range requests {

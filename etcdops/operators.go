@@ -17,7 +17,7 @@ import (
 
 // PlaneParts are those kinds for the whole control plane, in the order in which they are rolled out.
 func PlaneParts() []string {
-	return []string{PartEtcd, "kubeapiserver", "kubecontrollermanager", "kubescheduler"}
+	return []string{nodeops.PartEtcd, "kubeapiserver", "kubecontrollermanager", "kubescheduler"}
 }
 
 // encrypters are the kinds that each tell for some resources how far the encryption is.
@@ -58,7 +58,7 @@ type Encryption struct {
 }
 
 // On reports whether encryption is asked for.
-func (e Encryption) On() bool { return e.Cipher != "" && e.Cipher != NoCipher }
+func (e Encryption) On() bool { return e.Cipher != "" && e.Cipher != nodeops.NoCipher }
 
 // Message says it in a few words.
 func (e Encryption) Message() msg.Msg {
@@ -70,7 +70,7 @@ func (e Encryption) Message() msg.Msg {
 
 // GuardLeftOff says that it is, and how it is switched on.
 func (o OperatorFacts) GuardLeftOff() msg.Msg {
-	return msg.M("threat.guard-off", "line", OpenShift{}.GuardOn(o.OtherOverrides).Summary)
+	return msg.M("threat.guard-off", "line", nodeops.OpenShift{}.GuardOn(o.OtherOverrides).Summary)
 }
 
 // operatorObject is what is read of any of these objects.
@@ -146,7 +146,9 @@ const (
 
 func operatorKey(kind string) string { return "/operator.openshift.io/" + kind + "s/cluster" }
 
-func planeOperators() []string { return append([]string{"etcd", APIServerName}, Watchers()...) }
+func planeOperators() []string {
+	return append([]string{"etcd", nodeops.APIServerName}, nodeops.Watchers()...)
+}
 
 // operators reads all of it at one revision.
 func (e *endpoint) operators(ctx context.Context, registry string) (OperatorFacts, error) {
@@ -193,7 +195,7 @@ func operatorFacts(found []pair) OperatorFacts {
 			objects[p.name] = o
 		}
 	}
-	etcd, seen := objects[operatorKey(PartEtcd)]
+	etcd, seen := objects[operatorKey(nodeops.PartEtcd)]
 	if !seen {
 		return OperatorFacts{}
 	}
@@ -222,7 +224,7 @@ func encryptionOf(objects map[string]operatorObject) Encryption {
 	}
 	e, done := Encryption{Cipher: nodeops.TruncateLine(remote.Clean(asked.Spec.Encryption.Type))}, []string{"EncryptionCompleted"}
 	if !e.On() {
-		e.Cipher, done = NoCipher, []string{"DecryptionCompleted", "EncryptionDisabled", ""} // the last two: it never was on
+		e.Cipher, done = nodeops.NoCipher, []string{"DecryptionCompleted", "EncryptionDisabled", ""} // the last two: it never was on
 	}
 	for _, kind := range encrypters {
 		if !slices.Contains(done, objects[operatorKey(kind)].condition("Encrypted").Reason) {

@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -32,7 +34,7 @@ arg=--version
 process=10 S
 arg=/lab/n2/opt/etcd/etcd
 `)), "/lab/n1")
-	want := []ProcessFacts{
+	want := []nodeops.ProcessFacts{
 		{PID: 7, Argv: []string{"/lab/n1/opt/etcd/etcd", "--password=***"}},
 		{PID: 8, Argv: []string{"/lab/n1/opt/etcd/etcd", "--name", "etcd1"}, StoppedState: true},
 	}
@@ -71,7 +73,7 @@ func (o oneConn) Conn(context.Context, string) (remote.Conn, error) { return o.c
 
 func TestTornProbeTellsWhatCame(t *testing.T) {
 	n := remote.Node{Name: "n"}
-	c := NewCollector(Config{}, []remote.Node{n}, oneConn{&torn{localConn{node: n}}})
+	c := NewCollector(nodeops.Config{}, []remote.Node{n}, oneConn{&torn{localConn{node: n}}})
 	f, err := c.Collect(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -85,15 +87,15 @@ func TestTornProbeTellsWhatCame(t *testing.T) {
 func TestMembersOfOtherClusters(t *testing.T) {
 	// A node that came up as a cluster of its own does not decide who is a
 	// member.
-	env := func(peer string) EnvFacts {
-		return EnvFacts{Values: map[string]string{"ETCD_INITIAL_ADVERTISE_PEER_URLS": peer}}
+	env := func(peer string) etcdconf.EnvFacts {
+		return etcdconf.EnvFacts{Values: map[string]string{"ETCD_INITIAL_ADVERTISE_PEER_URLS": peer}}
 	}
-	main := []Member{{ID: "a", Name: "e1", PeerURLs: []string{"https://N1.local:2380/"}}, {ID: "b", Name: "e2", PeerURLs: []string{"https://10.0.0.2:2380"}}}
-	f := Facts{Nodes: []NodeFacts{
-		{Node: "n0", Env: env("https://10.0.0.9:2380"), Endpoint: EndpointFacts{ClusterID: "lone", Healthy: true,
-			OwnMembers: []Member{{ID: "x", Name: "e9"}}, OwnMembersFrom: FromLocal}},
-		{Node: "n1", Env: env("https://n1.local:2380"), Endpoint: EndpointFacts{ClusterID: "main", Healthy: true, OwnMembers: main, OwnMembersFrom: FromLocal}},
-		{Node: "n2", Address: "10.0.0.2", Endpoint: EndpointFacts{ClusterID: "main", Healthy: true}},
+	main := []nodeops.Member{{ID: "a", Name: "e1", PeerURLs: []string{"https://N1.local:2380/"}}, {ID: "b", Name: "e2", PeerURLs: []string{"https://10.0.0.2:2380"}}}
+	f := Facts{Nodes: []nodeops.NodeFacts{
+		{Node: "n0", Env: env("https://10.0.0.9:2380"), Endpoint: nodeops.EndpointFacts{ClusterID: "lone", Healthy: true,
+			OwnMembers: []nodeops.Member{{ID: "x", Name: "e9"}}, OwnMembersFrom: FromLocal}},
+		{Node: "n1", Env: env("https://n1.local:2380"), Endpoint: nodeops.EndpointFacts{ClusterID: "main", Healthy: true, OwnMembers: main, OwnMembersFrom: FromLocal}},
+		{Node: "n2", Address: "10.0.0.2", Endpoint: nodeops.EndpointFacts{ClusterID: "main", Healthy: true}},
 	}}
 	mergeMembers(&f, map[string]answer{"n0": {confirmed: f.Nodes[0].Endpoint.OwnMembers}, "n1": {confirmed: main}})
 	if f.MembersFrom != FromLinearizable || len(f.Members) != 2 || f.Members[0].Node != "n1" || f.Members[1].Node != "n2" {
@@ -106,14 +108,14 @@ func TestMembersOfOtherClusters(t *testing.T) {
 func TestMemberOfAnAlias(t *testing.T) {
 	for away, want := range map[int]string{1: "m3", 2: ""} {
 		f := Facts{}
-		var own []Member
+		var own []nodeops.Member
 		for i, name := range []string{"m1", "m2", "m3"} {
 			peer := "https://10.0.0." + strconv.Itoa(i+1) + ":2380"
-			own = append(own, Member{ID: name, Name: name, PeerURLs: []string{peer}})
-			n := NodeFacts{Node: name, Address: name}
+			own = append(own, nodeops.Member{ID: name, Name: name, PeerURLs: []string{peer}})
+			n := nodeops.NodeFacts{Node: name, Address: name}
 			if i < 3-away {
 				n.Reachable, n.Env.Values = true, map[string]string{"ETCD_INITIAL_ADVERTISE_PEER_URLS": peer}
-				n.Endpoint = EndpointFacts{Answers: true, ClusterID: "c"}
+				n.Endpoint = nodeops.EndpointFacts{Answers: true, ClusterID: "c"}
 			}
 			f.Nodes = append(f.Nodes, n)
 		}
@@ -134,15 +136,15 @@ func TestProbeChangesNothing(t *testing.T) {
 		env := filepath.Join(dir, "etc/etcd.env")
 		write(t, env, `ETCD_DATA_DIR="`+strings.NewReplacer(`"`, `\"`, `$`, `\$`).Replace(dir)+`/data"`+"\n")
 		before := listing(t, dir)
-		cmd := probeCommand(Config{Unit: "etcd.service", EnvFile: "/etc/etcd.env", BinDir: "/opt", SnapshotDirs: []string{"/tmp"}},
+		cmd := probeCommand(nodeops.Config{Unit: "etcd.service", EnvFile: "/etc/etcd.env", BinDir: "/opt", SnapshotDirs: []string{"/tmp"}},
 			remote.Node{Name: "n", Root: dir}, "MARK", nil, "")
 		out, errOut, status := runScript(shell, "", "probe.sh", cmd.Argv[4:]...)
 		if status != 0 || errOut != "" {
 			t.Errorf("%v: status %d, %s", shell, status, errOut)
 		}
-		var n NodeFacts
+		var n nodeops.NodeFacts
 		o := probeOutput{parts: splitProbe([]byte(out), "MARK"), sent: time.Now(), first: time.Now()}
-		o.fill(&n, Config{})
+		o.fill(&n, nodeops.Config{})
 		if n.Data.Path != dir+"/data" || !n.Data.HasDB || len(n.Snapshots) != 1 || n.Host.MachineID != "abc" {
 			t.Errorf("%v: data %+v, snapshots %v", shell, n.Data, n.Snapshots)
 		}
@@ -164,16 +166,16 @@ func TestProbeWithoutTools(t *testing.T) {
 		}
 	}
 	dir := tree(t, map[string]string{"etc/etcd.env": "ETCD_NAME=x\n"})
-	cmd := probeCommand(Config{EnvFile: "/etc/etcd.env"}, remote.Node{Root: dir}, "MARK", nil, "")
+	cmd := probeCommand(nodeops.Config{EnvFile: "/etc/etcd.env"}, remote.Node{Root: dir}, "MARK", nil, "")
 	conn := &localConn{env: []string{"PATH=" + bin}}
 	var out bytes.Buffer
 	res, err := conn.Run(t.Context(), cmd, remote.Streams{Stdout: &out})
 	if err != nil || res.Exit != 0 {
 		t.Fatalf("status %d, %v: %s", res.Exit, err, res.Stderr)
 	}
-	var n NodeFacts
+	var n nodeops.NodeFacts
 	o := probeOutput{parts: splitProbe(out.Bytes(), "MARK"), sent: time.Now(), first: time.Now()}
-	o.fill(&n, Config{})
+	o.fill(&n, nodeops.Config{})
 	if n.Env.Name() != "x" || n.Env.Error != "" || n.Versions.Etcd != "" || n.Service.Seen() {
 		t.Errorf("%+v", n)
 	}
@@ -184,7 +186,7 @@ func TestProbeWithoutTools(t *testing.T) {
 
 func TestAddressesOfTheProbe(t *testing.T) {
 	got := parseAddresses([]byte("eth0 10.0.0.12/24 \neth0 10.0.0.100/24 extra\nlo ::1/128 \nnoise\n- 10.1.0.1/0\n"))
-	want := []AddressFacts{
+	want := []nodeops.AddressFacts{
 		{IP: "10.0.0.12", Bits: 24, Device: "eth0"}, {IP: "10.0.0.100", Bits: 24, Device: "eth0", Extra: true},
 		{IP: "::1", Bits: 128, Device: "lo"}, {IP: "10.1.0.1", Device: "-"},
 	}
@@ -198,21 +200,21 @@ func TestAddressesOfTheProbe(t *testing.T) {
 
 // TestAnswersOfDefrag: what etcdctl 3.7 printed, and what is none of it.
 func TestAnswersOfDefrag(t *testing.T) {
-	lease, err := ParseLease([]byte(`{"cluster_id":4840756392626035648,"member_id":13011276891815387040,"revision":538,"raft_term":6,"ID":2279000193219134812,"TTL":60,"Error":""}`))
+	lease, err := nodeops.ParseLease([]byte(`{"cluster_id":4840756392626035648,"member_id":13011276891815387040,"revision":538,"raft_term":6,"ID":2279000193219134812,"TTL":60,"Error":""}`))
 	if err != nil || lease != "1fa0a299dfdf855c" {
 		t.Errorf("lease %q, %v", lease, err)
 	}
-	if _, err := ParseLease([]byte(`{"TTL":60}`)); err == nil {
+	if _, err := nodeops.ParseLease([]byte(`{"TTL":60}`)); err == nil {
 		t.Error("a lease without an id")
 	}
-	alarms, err := ParseAlarms([]byte(`{"header":{"revision":538},"alarms":[{"memberID":13011276891815387040,"alarm":1},{"memberID":7,"alarm":2}]}`))
+	alarms, err := nodeops.ParseAlarms([]byte(`{"header":{"revision":538},"alarms":[{"memberID":13011276891815387040,"alarm":1},{"memberID":7,"alarm":2}]}`))
 	if err != nil || !slices.Equal(alarms, []string{AlarmNoSpace, "CORRUPT"}) {
 		t.Errorf("alarms %v, %v", alarms, err)
 	}
-	if alarms, err := ParseAlarms([]byte(`{"header":{"revision":538}}`)); err != nil || len(alarms) > 0 {
+	if alarms, err := nodeops.ParseAlarms([]byte(`{"header":{"revision":538}}`)); err != nil || len(alarms) > 0 {
 		t.Errorf("alarms %v, %v", alarms, err)
 	}
-	h := Host{Facts: NodeFacts{Env: EnvFacts{Values: map[string]string{"ETCD_ADVERTISE_CLIENT_URLS": "https://10.0.0.1:2379"}}}}
+	h := nodeops.Host{Facts: nodeops.NodeFacts{Env: etcdconf.EnvFacts{Values: map[string]string{"ETCD_ADVERTISE_CLIENT_URLS": "https://10.0.0.1:2379"}}}}
 	for _, revision := range []string{"0", "-1", "x", ""} {
 		if _, err := h.Etcdctl().Compact(revision); err == nil {
 			t.Errorf("compacted to %q", revision)

@@ -3,6 +3,8 @@ package etcdops
 import (
 	"slices"
 	"strings"
+
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // StagingMarker is the file by which root says on a machine that drills may break it.
@@ -21,9 +23,9 @@ type passedTag string
 func (t passedTag) hides(path string) bool { return t != "" && strings.Contains(path, string(t)) }
 
 // filter takes from a node's facts what is passed over.
-func (t passedTag) filter(n *NodeFacts) {
+func (t passedTag) filter(n *nodeops.NodeFacts) {
 	n.Asides = slices.DeleteFunc(n.Asides, t.hides)
 	n.Kept = slices.DeleteFunc(n.Kept, t.hides)
 	n.Runs = slices.DeleteFunc(n.Runs, t.hides)
-	n.Snapshots = slices.DeleteFunc(n.Snapshots, func(s Snapshot) bool { return t.hides(s.Path) })
+	n.Snapshots = slices.DeleteFunc(n.Snapshots, func(s nodeops.Snapshot) bool { return t.hides(s.Path) })
 }

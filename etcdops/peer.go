@@ -24,7 +24,7 @@ const maxPeerAnswer = 1 << 20
 
 // peerView is what the peer port told.
 type peerView struct {
-	members   []Member
+	members   []nodeops.Member
 	clusterID string
 	version   string
 }

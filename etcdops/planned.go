@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // UsePlanned spares the next probes and searches what a saved plan has read from files that are unchanged: the
@@ -20,7 +21,7 @@ func (a *nodeAccess) listPlannedTools(node string) toolsKnown {
 	n, _ := planned.NodeByName(node)
 	known := toolsKnown{}
 	for _, tool := range listToolFields(&n.Versions) {
-		if v, ok := ParseVersion(*tool.version); ok {
+		if v, ok := nodeops.ParseVersion(*tool.version); ok {
 			known[tool.name] = toolKnown{stamp: *tool.stamp, version: v.String()}
 		}
 	}

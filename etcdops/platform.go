@@ -17,19 +17,19 @@ var ErrPlatform = errors.New("platform not supported yet")
 
 // apiServerByFiles is how the node runs the API server by the files that the probe has
 // found, where they speak of one way only.
-func apiServerByFiles(text string) APIServer {
+func apiServerByFiles(text string) nodeops.APIServer {
 	pod := strings.Contains(text, "has=/etc/kubernetes/manifests/kube-apiserver.yaml\n")
 	switch unit := strings.Contains(text, "/kube-apiserver.service\n"); {
 	case pod && !unit:
-		return APIServerPod
+		return nodeops.APIServerPod
 	case unit && !pod:
-		return APIServerUnit
+		return nodeops.APIServerUnit
 	}
 	return ""
 }
 
 // PlatformError refuses to plan anything on a platform. It matches ErrPlatform.
-type PlatformError struct{ Platform Platform }
+type PlatformError struct{ Platform nodeops.Platform }
 
 // Error is the sentence in English.
 func (e *PlatformError) Error() string { return msg.New("en").S(e.Message()) }
@@ -42,28 +42,28 @@ func (e *PlatformError) Unwrap() error { return ErrPlatform }
 
 // Platform is how etcd is run in the cluster: what the cluster file says, or else what
 // most nodes show. It is empty where no node was seen.
-func (f Facts) Platform() Platform {
-	if slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool { return n.Platform == PlatformFenced }) {
-		return PlatformFenced // a cluster file calls it openshift too
+func (f Facts) Platform() nodeops.Platform {
+	if slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Platform == nodeops.PlatformFenced }) {
+		return nodeops.PlatformFenced // a cluster file calls it openshift too
 	}
 	if p := f.Config.Platform; p != "" && p != "auto" {
-		return Platform(p)
+		return nodeops.Platform(p)
 	}
-	count := map[Platform]int{}
+	count := map[nodeops.Platform]int{}
 	for _, n := range f.Nodes {
 		count[n.Platform]++
 	}
-	best := PlatformSystemd
+	best := nodeops.PlatformSystemd
 	for _, p := range nodeops.Platforms { // of two that are as frequent the earlier one counts
-		if p.Name != PlatformNone && count[p.Name] > count[best] {
+		if p.Name != nodeops.PlatformNone && count[p.Name] > count[best] {
 			best = p.Name
 		}
 	}
 	switch {
 	case count[best] > 0:
 		return best
-	case count[PlatformNone] > 0:
-		return PlatformNone
+	case count[nodeops.PlatformNone] > 0:
+		return nodeops.PlatformNone
 	}
 	return ""
 }
@@ -71,7 +71,7 @@ func (f Facts) Platform() Platform {
 // Diagnosed reports whether novatui can read the cluster's etcd. A distribution may have none.
 func (f Facts) Diagnosed() bool {
 	p := f.Platform()
-	return p.Diagnosed() && (!p.Foreign() || slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool { return n.Distro.HasMember() }))
+	return p.Diagnosed() && (!p.Foreign() || slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Distro.HasMember() }))
 }
 
 // ListLookCommands returns the commands that inspect the cluster by hand, without those for an etcd that it does not have.
@@ -85,11 +85,11 @@ func (f Facts) ListLookCommands() []string {
 // not mounted. Data without a manifest or a unit are something: whoever puts that back has the
 // member back. They are looked for where most have them; where the other members have theirs
 // elsewhere, nothing is known.
-func (f Facts) SetUpAgain(n NodeFacts) bool {
+func (f Facts) SetUpAgain(n nodeops.NodeFacts) bool {
 	if !n.Bare() && !f.Spare(n) || f.Platform().Foreign() {
 		return false
 	}
-	return !slices.ContainsFunc(f.Nodes, func(o NodeFacts) bool {
+	return !slices.ContainsFunc(f.Nodes, func(o nodeops.NodeFacts) bool {
 		dir := o.Env.DataDir()
 		return dir != "" && strings.TrimPrefix(dir, o.Root) != strings.TrimPrefix(n.Data.Path, n.Root)
 	})
@@ -97,7 +97,7 @@ func (f Facts) SetUpAgain(n NodeFacts) bool {
 
 // fillPlatform decides how etcd is run on a node. The probe tells of a pod where it is the
 // kubelet that runs it.
-func (o probeOutput) fillPlatform(n *NodeFacts) {
+func (o probeOutput) fillPlatform(n *nodeops.NodeFacts) {
 	text := o.find("platform")
 	if text == nil {
 		return // the answer was cut off before
@@ -108,14 +108,14 @@ func (o probeOutput) fillPlatform(n *NodeFacts) {
 	n.KeyFile, n.KeyNames = remote.Clean(said["key_file"]), strings.Fields(remote.Clean(said["key_names"]))
 	if api := o.find("api"); api != nil {
 		n.API = nodeops.StaticPod{}.ParseState(api)
-		n.API.Name = "static pod " + APIServerName
+		n.API.Name = "static pod " + nodeops.APIServerName
 		n.Plane = readPlane(o.find("plane"))
 	}
 	if n.Distro.Unit != "" || o.fillOpenShift(n) {
 		return
 	}
 	if o.find("pod") != nil {
-		n.Platform = PlatformKubeadm
+		n.Platform = nodeops.PlatformKubeadm
 		return
 	}
 	n.Platform = nodeops.DetectPlatform(*n, string(text))

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -30,46 +32,46 @@ func TestPlatforms(t *testing.T) {
 		name  string
 		files map[string]string
 		unit  string
-		want  Platform
+		want  nodeops.Platform
 	}{
-		{"kubeadm", map[string]string{manifest: "kind: Pod\n"}, noUnit, PlatformKubeadm},
-		{"kubeadm with the package's unused unit", map[string]string{manifest: "kind: Pod\n"}, stoppedUnit, PlatformKubeadm},
-		{"OpenShift", map[string]string{"etc/kubernetes/manifests/etcd-pod.yaml": "{}"}, noUnit, PlatformOpenShift},
-		{"K3s", map[string]string{"var/lib/rancher/k3s/server/db/etcd/name": "m1"}, noUnit, PlatformK3s},
-		{"RKE2", map[string]string{"var/lib/rancher/rke2/server/db/etcd/name": "m1"}, noUnit, PlatformRKE2},
-		{"k0s", map[string]string{"var/lib/k0s/etcd/member/snap/db": ""}, noUnit, PlatformK0s},
+		{"kubeadm", map[string]string{manifest: "kind: Pod\n"}, noUnit, nodeops.PlatformKubeadm},
+		{"kubeadm with the package's unused unit", map[string]string{manifest: "kind: Pod\n"}, stoppedUnit, nodeops.PlatformKubeadm},
+		{"OpenShift", map[string]string{"etc/kubernetes/manifests/etcd-pod.yaml": "{}"}, noUnit, nodeops.PlatformOpenShift},
+		{"K3s", map[string]string{"var/lib/rancher/k3s/server/db/etcd/name": "m1"}, noUnit, nodeops.PlatformK3s},
+		{"RKE2", map[string]string{"var/lib/rancher/rke2/server/db/etcd/name": "m1"}, noUnit, nodeops.PlatformRKE2},
+		{"k0s", map[string]string{"var/lib/k0s/etcd/member/snap/db": ""}, noUnit, nodeops.PlatformK0s},
 		{"a unit that starts a container", nil, stoppedUnit +
-			"ExecStart={ path=/usr/bin/docker ; argv[]=/usr/bin/docker run --name etcd1 quay.io/coreos/etcd ; ignore_errors=no }\n", PlatformContainer},
+			"ExecStart={ path=/usr/bin/docker ; argv[]=/usr/bin/docker run --name etcd1 quay.io/coreos/etcd ; ignore_errors=no }\n", nodeops.PlatformContainer},
 		{"a unit with a script that does", map[string]string{"bin/etcd": "#!/bin/bash\n/usr/bin/docker run \\\n  --name=etcd1\n"}, runningUnit +
-			"ExecStart={ path=ROOT/bin/etcd ; argv[]=ROOT/bin/etcd ; ignore_errors=no }\n", PlatformContainer},
-		{"systemd", map[string]string{"etc/etcd.env": env["etc/etcd.env"], apiUnit: ""}, runningUnit, PlatformSystemd},
-		{"systemd, and the API server in a pod", map[string]string{"etc/etcd.env": env["etc/etcd.env"], apiPod: ""}, runningUnit, PlatformSystemd},
-		{"systemd, and an API server in both ways", map[string]string{"etc/etcd.env": env["etc/etcd.env"], apiPod: "", apiUnit: ""}, runningUnit, PlatformSystemd},
-		{"systemd beside a manifest that was left", env, runningUnit, PlatformSystemd},
-		{"systemd, stopped, beside a manifest that was left", env, stoppedUnit, PlatformSystemd},
+			"ExecStart={ path=ROOT/bin/etcd ; argv[]=ROOT/bin/etcd ; ignore_errors=no }\n", nodeops.PlatformContainer},
+		{"systemd", map[string]string{"etc/etcd.env": env["etc/etcd.env"], apiUnit: ""}, runningUnit, nodeops.PlatformSystemd},
+		{"systemd, and the API server in a pod", map[string]string{"etc/etcd.env": env["etc/etcd.env"], apiPod: ""}, runningUnit, nodeops.PlatformSystemd},
+		{"systemd, and an API server in both ways", map[string]string{"etc/etcd.env": env["etc/etcd.env"], apiPod: "", apiUnit: ""}, runningUnit, nodeops.PlatformSystemd},
+		{"systemd beside a manifest that was left", env, runningUnit, nodeops.PlatformSystemd},
+		{"systemd, stopped, beside a manifest that was left", env, stoppedUnit, nodeops.PlatformSystemd},
 		{"systemd, stopped, with its settings on the command line", map[string]string{manifest: "kind: Pod\n"}, stoppedUnit +
-			"ExecStart={ path=/usr/bin/etcd ; argv[]=/usr/bin/etcd --data-dir=/var/lib/etcd ; ignore_errors=no }\n", PlatformSystemd},
-		{"nothing of etcd", nil, noUnit, PlatformNone},
-		{"only data", map[string]string{"var/lib/etcd/member/wal/0-0.wal": "", "var/lib/etcd/member/snap/db": ""}, noUnit, PlatformNone},
+			"ExecStart={ path=/usr/bin/etcd ; argv[]=/usr/bin/etcd --data-dir=/var/lib/etcd ; ignore_errors=no }\n", nodeops.PlatformSystemd},
+		{"nothing of etcd", nil, noUnit, nodeops.PlatformNone},
+		{"only data", map[string]string{"var/lib/etcd/member/wal/0-0.wal": "", "var/lib/etcd/member/snap/db": ""}, noUnit, nodeops.PlatformNone},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			shell := all[i%len(all)]
 			n, o := probedIn(t, shell, c.files, c.unit)
-			if f := (Facts{Nodes: []NodeFacts{n}}); n.Platform != c.want || f.Platform() != c.want {
+			if f := (Facts{Nodes: []nodeops.NodeFacts{n}}); n.Platform != c.want || f.Platform() != c.want {
 				t.Errorf("%v: the node is %q, the cluster %q, want %q\n%s", shell, n.Platform, f.Platform(), c.want, o.find("platform"))
 			}
-			beside := Facts{Config: Config{Platform: string(PlatformKubeadm)}, Nodes: []NodeFacts{n}}
-			if want := c.want == PlatformNone && c.files == nil; beside.SetUpAgain(n) != want {
+			beside := Facts{Config: nodeops.Config{Platform: string(nodeops.PlatformKubeadm)}, Nodes: []nodeops.NodeFacts{n}}
+			if want := c.want == nodeops.PlatformNone && c.files == nil; beside.SetUpAgain(n) != want {
 				t.Errorf("%v: set up again: %t, data %+v", shell, !want, n.Data)
 			}
-			api := map[[2]bool]APIServer{{true, false}: APIServerPod, {false, true}: APIServerUnit}
+			api := map[[2]bool]nodeops.APIServer{{true, false}: nodeops.APIServerPod, {false, true}: nodeops.APIServerUnit}
 			_, pod := c.files[apiPod]
 			_, unit := c.files[apiUnit]
 			if want := api[[2]bool{pod, unit}]; n.APIServer != want {
 				t.Errorf("%v: the API server is run as %q, want %q", shell, n.APIServer, want)
 			}
-			said := Facts{Config: Config{Platform: "systemd"}, Nodes: []NodeFacts{n}}
-			if said.Platform() != PlatformSystemd {
+			said := Facts{Config: nodeops.Config{Platform: "systemd"}, Nodes: []nodeops.NodeFacts{n}}
+			if said.Platform() != nodeops.PlatformSystemd {
 				t.Errorf("the cluster file says systemd, and it is %q", said.Platform())
 			}
 		})
@@ -77,7 +79,7 @@ func TestPlatforms(t *testing.T) {
 }
 
 // probedIn is what the real probe finds on a machine that has some files, and a unit as systemd shows it.
-func probedIn(t *testing.T, shell []string, files map[string]string, unit string) (NodeFacts, probeOutput) {
+func probedIn(t *testing.T, shell []string, files map[string]string, unit string) (nodeops.NodeFacts, probeOutput) {
 	t.Helper()
 	dir, tools := tree(t, files), t.TempDir()
 	write(t, filepath.Join(tools, "shown"), replaceRoot(unit, dir))
@@ -90,12 +92,12 @@ func probedIn(t *testing.T, shell []string, files map[string]string, unit string
 		}
 	}
 	t.Setenv("PATH", tools+":"+os.Getenv("PATH"))
-	cfg := Config{EnvFile: "/etc/etcd.env", BinDir: "/opt"}
+	cfg := nodeops.Config{EnvFile: "/etc/etcd.env", BinDir: "/opt"}
 	out, errOut, status := runScript(shell, "", "probe.sh", probeCommand(cfg, remote.Node{Root: dir}, "MARK", nil, lastGiven).Argv[4:]...)
 	if status != 0 {
 		t.Fatalf("%v: status %d, %s", shell, status, errOut)
 	}
-	n := NodeFacts{Node: "n", Reachable: true, Root: dir}
+	n := nodeops.NodeFacts{Node: "n", Reachable: true, Root: dir}
 	o := probeOutput{parts: splitProbe([]byte(out), "MARK"), sent: time.Now(), first: time.Now()}
 	o.fill(&n, cfg)
 	return n, o
@@ -106,9 +108,9 @@ func replaceRoot(s, dir string) string { return strings.ReplaceAll(s, "ROOT", di
 // TestPlatformOfWhatRuns: an etcd in a container counts more than a unit that is off.
 func TestPlatformOfWhatRuns(t *testing.T) {
 	o := probeOutput{parts: []part{{name: "platform", text: []byte("has=/etc/kubernetes/manifests/etcd.yaml\n")}}}
-	n := NodeFacts{Service: ServiceFacts{State: ServiceStopped}, Env: EnvFacts{Exists: true, Values: map[string]string{"ETCD_DATA_DIR": "/var/lib/etcd"}}}
+	n := nodeops.NodeFacts{Service: nodeops.ServiceFacts{State: nodeops.ServiceStopped}, Env: etcdconf.EnvFacts{Exists: true, Values: map[string]string{"ETCD_DATA_DIR": "/var/lib/etcd"}}}
 	n.Running = parseProcesses([]byte("process=12 Ssl container\narg=etcd\narg=--name=m1\n"))
-	if o.fillPlatform(&n); n.Platform != PlatformKubeadm {
+	if o.fillPlatform(&n); n.Platform != nodeops.PlatformKubeadm {
 		t.Errorf("%q with %+v", n.Platform, n.Running)
 	}
 }
@@ -116,19 +118,19 @@ func TestPlatformOfWhatRuns(t *testing.T) {
 // TestPlatformOfCluster: most nodes decide, and nodes that nobody saw do not.
 func TestPlatformOfCluster(t *testing.T) {
 	for _, c := range []struct {
-		nodes []Platform
-		want  Platform
+		nodes []nodeops.Platform
+		want  nodeops.Platform
 	}{
-		{[]Platform{PlatformKubeadm, PlatformKubeadm, ""}, PlatformKubeadm},
-		{[]Platform{PlatformSystemd, PlatformSystemd, PlatformKubeadm}, PlatformSystemd},
-		{[]Platform{PlatformSystemd, PlatformNone, PlatformNone}, PlatformSystemd},
-		{[]Platform{PlatformNone, PlatformNone}, PlatformNone},
-		{[]Platform{PlatformNone, ""}, PlatformNone},
-		{[]Platform{"", ""}, ""},
+		{[]nodeops.Platform{nodeops.PlatformKubeadm, nodeops.PlatformKubeadm, ""}, nodeops.PlatformKubeadm},
+		{[]nodeops.Platform{nodeops.PlatformSystemd, nodeops.PlatformSystemd, nodeops.PlatformKubeadm}, nodeops.PlatformSystemd},
+		{[]nodeops.Platform{nodeops.PlatformSystemd, nodeops.PlatformNone, nodeops.PlatformNone}, nodeops.PlatformSystemd},
+		{[]nodeops.Platform{nodeops.PlatformNone, nodeops.PlatformNone}, nodeops.PlatformNone},
+		{[]nodeops.Platform{nodeops.PlatformNone, ""}, nodeops.PlatformNone},
+		{[]nodeops.Platform{"", ""}, ""},
 	} {
 		var f Facts
 		for _, p := range c.nodes {
-			f.Nodes = append(f.Nodes, NodeFacts{Platform: p})
+			f.Nodes = append(f.Nodes, nodeops.NodeFacts{Platform: p})
 		}
 		if got := f.Platform(); got != c.want {
 			t.Errorf("%q: %q, want %q", c.nodes, got, c.want)

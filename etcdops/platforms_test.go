@@ -10,23 +10,25 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // TestAFurtherPlatform: a row of the table is all that a further way of running etcd takes. It is recognised
 // by its files, and planned for as its traits say; without a driver it is left alone.
 func TestAFurtherPlatform(t *testing.T) {
 	const name, sign = "made-up", "srv/made-up/etcd.conf"
-	row := etcdops.Traits{Name: name, Signs: []string{"/" + sign}, JoinedBy: "made-up join", Look: []string{"made-up status"}}
+	row := nodeops.Traits{Name: name, Signs: []string{"/" + sign}, JoinedBy: "made-up join", Look: []string{"made-up status"}}
 	f := oneStopped(t)
 	f.Config.Platform = "auto"
 	for i := range f.Nodes {
 		f.Nodes[i].Platform = name
 	}
-	restart := workflows.Request{Procedure: etcdops.ProcedureRestart, Nodes: []string{"master-2"}}
+	restart := planning.Request{Procedure: nodeops.ProcedureRestart, Nodes: []string{"master-2"}}
 	t.Run("repaired", func(t *testing.T) {
-		etcdops.WithPlatform(t, row, etcdops.PlatformSystemd)
+		etcdops.WithPlatform(t, row, nodeops.PlatformSystemd)
 		if got := etcdops.PlatformOfFiles(t, map[string]string{sign: ""}); got != name {
 			t.Errorf("it is taken for %q", got)
 		}
@@ -36,7 +38,7 @@ func TestAFurtherPlatform(t *testing.T) {
 			t.Errorf("a restart has %d stages and is blocked by %+v, %v", len(p.Stages), p.Blocked(), err)
 		}
 		join := restart
-		join.Procedure = etcdops.ProcedureJoin
+		join.Procedure = nodeops.ProcedureJoin
 		p, err = workflows.Build(t.Context(), nil, f, v, join)
 		if err != nil || !slices.ContainsFunc(p.Blocked(), func(g engine.Finding) bool { return g.ID == "join-platform" }) {
 			t.Errorf("a join, which is the platform's own, is blocked by %+v, %v", p.Blocked(), err)

@@ -12,6 +12,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -20,35 +21,35 @@ const maxMetrics = 4 << 20
 
 // PollEndpoint returns a member's status and whether a linearizable read through it succeeds. It runs nothing on the
 // node, reads no object and writes nothing, so it can be called every second. It needs a Collect before it.
-func (c *Collector) PollEndpoint(ctx context.Context, n NodeFacts) EndpointFacts {
+func (c *Collector) PollEndpoint(ctx context.Context, n nodeops.NodeFacts) nodeops.EndpointFacts {
 	return c.pollMember(ctx, n, (*endpoint).askStatus)
 }
 
 // PollForScreen is PollEndpoint that gives up sooner on a member whose status used to be quick, and tells whether it is frozen.
-func (c *Collector) PollForScreen(ctx context.Context, n NodeFacts) EndpointFacts {
+func (c *Collector) PollForScreen(ctx context.Context, n nodeops.NodeFacts) nodeops.EndpointFacts {
 	return c.pollMember(ctx, n, (*endpoint).askStatusBriefly)
 }
 
 // PollService returns the state of etcd's service, which is not Seen if it cannot be read. It runs one command on the
 // node, and needs a Collect before it.
-func (c *Collector) PollService(ctx context.Context, n NodeFacts) ServiceFacts {
+func (c *Collector) PollService(ctx context.Context, n nodeops.NodeFacts) nodeops.ServiceFacts {
 	if s, probed := c.clients.state(n.Node); probed {
 		if service, err := c.access.showService(ctx, n, s.limit); err == nil {
 			return service
 		}
 	}
-	return ServiceFacts{Name: n.Service.Name, SinceSeconds: -1}
+	return nodeops.ServiceFacts{Name: n.Service.Name, SinceSeconds: -1}
 }
 
-type statusRequest func(e *endpoint, ctx context.Context, limit time.Duration, f *EndpointFacts) error
+type statusRequest func(e *endpoint, ctx context.Context, limit time.Duration, f *nodeops.EndpointFacts) error
 
-func (c *Collector) pollMember(ctx context.Context, n NodeFacts, askStatus statusRequest) EndpointFacts {
+func (c *Collector) pollMember(ctx context.Context, n nodeops.NodeFacts, askStatus statusRequest) nodeops.EndpointFacts {
 	e, err := c.clients.endpointOf(n)
 	if err != nil {
-		return EndpointFacts{Error: remote.Clean(err.Error())}
+		return nodeops.EndpointFacts{Error: remote.Clean(err.Error())}
 	}
 	s, _ := c.clients.state(n.Node)
-	f := EndpointFacts{ClientURL: e.url, AdvertisedError: n.Endpoint.AdvertisedError, Asked: true}
+	f := nodeops.EndpointFacts{ClientURL: e.url, AdvertisedError: n.Endpoint.AdvertisedError, Asked: true}
 	if err := askStatus(e, ctx, s.limit, &f); err != nil {
 		f.Error = remote.Clean(err.Error())
 		return f
@@ -65,7 +66,7 @@ func (c *Collector) pollMember(ctx context.Context, n NodeFacts, askStatus statu
 	return f
 }
 
-func (e *endpoint) askStatus(ctx context.Context, limit time.Duration, f *EndpointFacts) error {
+func (e *endpoint) askStatus(ctx context.Context, limit time.Duration, f *nodeops.EndpointFacts) error {
 	return e.call(ctx, limit, func(ctx context.Context) error {
 		began := time.Now()
 		status, err := e.maintenance.Status(ctx, e.url)
@@ -79,7 +80,7 @@ func (e *endpoint) askStatus(ctx context.Context, limit time.Duration, f *Endpoi
 
 // askStatusBriefly goes by the time that the last status took. With a poll every second, that shows a frozen member
 // within three.
-func (e *endpoint) askStatusBriefly(ctx context.Context, limit time.Duration, f *EndpointFacts) error {
+func (e *endpoint) askStatusBriefly(ctx context.Context, limit time.Duration, f *nodeops.EndpointFacts) error {
 	const firstWait, secondWait = 1250 * time.Millisecond, 250 * time.Millisecond
 	wait := limit
 	if took := time.Duration(e.statusTook.Load()); took > 0 {
@@ -114,7 +115,7 @@ func (e *endpoint) acceptsConnections(ctx context.Context, limit time.Duration) 
 }
 
 // ReadMetrics returns a member's /metrics in Prometheus' text format. It needs a Collect before it.
-func (c *Collector) ReadMetrics(ctx context.Context, n NodeFacts) ([]byte, error) {
+func (c *Collector) ReadMetrics(ctx context.Context, n nodeops.NodeFacts) ([]byte, error) {
 	e, err := c.clients.endpointOf(n)
 	if err != nil {
 		return nil, err
@@ -155,12 +156,12 @@ func (e *endpoint) readMetrics(ctx context.Context, base string) ([]byte, error)
 }
 
 // MeasureUsage returns what fills a member's database. The agent reads the whole file for that.
-func (c *Collector) MeasureUsage(ctx context.Context, n NodeFacts) UsageFacts {
+func (c *Collector) MeasureUsage(ctx context.Context, n nodeops.NodeFacts) UsageFacts {
 	return c.access.measureUsage(ctx, n)
 }
 
 // ReadKey returns the value that a member serves for a key, or nil if it has none. Unlike Select it lists no other keys.
-func (c *Collector) ReadKey(ctx context.Context, n NodeFacts, key string) (value []byte, err error) {
+func (c *Collector) ReadKey(ctx context.Context, n nodeops.NodeFacts, key string) (value []byte, err error) {
 	e, err := c.clients.endpointOf(n)
 	if err != nil {
 		return nil, err

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/test/testkit"
 )
 
@@ -27,13 +27,13 @@ func TestWatchReportsOnlyDeletedObjects(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	var deleted []objects.Object
-	err = col.WatchDeletions(ctx, f.Nodes[0], func(ids []objects.Object) {
+	var deleted []kubeobject.Object
+	err = col.WatchDeletions(ctx, f.Nodes[0], func(ids []kubeobject.Object) {
 		if deleted = append(deleted, ids...); len(deleted) > 0 {
 			cancel()
 		}
 	})
-	if !slices.Equal(deleted, []objects.Object{{Kind: "Deployment", Namespace: "shop", Name: "web"}}) {
+	if !slices.Equal(deleted, []kubeobject.Object{{Kind: "Deployment", Namespace: "shop", Name: "web"}}) {
 		t.Errorf("reported %v, and ended with %v", deleted, err)
 	}
 }

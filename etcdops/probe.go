@@ -27,7 +27,7 @@ const (
 )
 
 // probeCommand is the read-only probe of a node.
-func probeCommand(cfg Config, n remote.Node, mark string, known toolsKnown, given string) remote.Command {
+func probeCommand(cfg nodeops.Config, n remote.Node, mark string, known toolsKnown, given string) remote.Command {
 	args := []string{
 		mark, n.Root, cmp.Or(cfg.Unit, "etcd.service"), n.Path(cfg.EnvFile), n.Path(cfg.BinDir), cfg.Readyz, known.String(), given,
 		strings.Join(nodeops.ListMarkerFiles(), " "), nodeops.FormatLayouts(),
@@ -89,7 +89,7 @@ const lastGiven = "-\n"
 
 // probe runs the probe on a node. When its end is not seen, what came until
 // then is the answer, together with an error.
-func probe(ctx context.Context, conn remote.Conn, cfg Config, known toolsKnown, given string) (probeOutput, error) {
+func probe(ctx context.Context, conn remote.Conn, cfg nodeops.Config, known toolsKnown, given string) (probeOutput, error) {
 	mark, err := newMark()
 	if err != nil {
 		return probeOutput{}, err

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/test/testkit"
 )
@@ -36,13 +37,13 @@ func TestProbeComparesKeys(t *testing.T) {
 				"\nETCDCTL_CERT=" + dir + "/a.pem\nETCDCTL_KEY=" + dir + c.client +
 				"\nETCD_TRUSTED_CA_FILE=" + dir + "/a.pem\n"
 			write(t, filepath.Join(dir, "etcd.env"), env)
-			cmd := probeCommand(Config{EnvFile: "/etcd.env", BinDir: "/opt"}, remote.Node{Root: dir}, "MARK", nil, "")
+			cmd := probeCommand(nodeops.Config{EnvFile: "/etcd.env", BinDir: "/opt"}, remote.Node{Root: dir}, "MARK", nil, "")
 			out, errOut, status := runScript(shell, "", "probe.sh", cmd.Argv[4:]...)
 			if status != 0 {
 				t.Fatalf("%v: status %d, %s", shell, status, errOut)
 			}
-			var n NodeFacts
-			probeOutput{parts: splitProbe([]byte(out), "MARK"), sent: time.Now(), first: time.Now()}.fill(&n, Config{})
+			var n nodeops.NodeFacts
+			probeOutput{parts: splitProbe([]byte(out), "MARK"), sent: time.Now(), first: time.Now()}.fill(&n, nodeops.Config{})
 			for _, got := range n.Certs {
 				if got.Error != "" || got.Subject == "" {
 					t.Errorf("%v: %s: %+v", shell, c.name, got)

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // TestCutOffProbe: wherever the answer of a node is cut off, nothing is taken for gone
@@ -22,14 +24,14 @@ func TestCutOffProbe(t *testing.T) {
 	seen := 0
 	for end := range len(whole) + 1 {
 		o := probeOutput{parts: splitProbe([]byte(whole[:end]), "MARK"), complete: strings.HasSuffix(whole[:end], "end\n")}
-		var n NodeFacts
-		o.fill(&n, Config{})
+		var n nodeops.NodeFacts
+		o.fill(&n, nodeops.Config{})
 		for _, c := range n.Certs {
 			if c.Error != "" {
 				t.Errorf("after %q: certificate %+v", whole[:end], c)
 			}
 		}
-		if _, err := n.Versions.SnapshotTool(); errors.Is(err, ErrToolMissing) {
+		if _, err := n.Versions.SnapshotTool(); errors.Is(err, nodeops.ErrToolMissing) {
 			t.Errorf("after %q: %v", whole[:end], err)
 		}
 		if n.Data.Error != "" || n.WAL.Error != "" {

@@ -11,24 +11,25 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
 
 // readPlane reads the lines "held=NAME PATH" and "rival=NAME PATH" of the probe.
-func readPlane(out []byte) []PlaneFacts {
-	var all []PlaneFacts
+func readPlane(out []byte) []nodeops.PlaneFacts {
+	var all []nodeops.PlaneFacts
 	for line := range strings.Lines(string(out)) {
 		what, rest, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "=")
 		name, path, ok := strings.Cut(remote.Clean(rest), " ")
-		if !ok || name != APIServerName && !slices.Contains(Watchers(), name) {
+		if !ok || name != nodeops.APIServerName && !slices.Contains(nodeops.Watchers(), name) {
 			continue
 		}
 		switch what {
 		case "held":
-			all = append(all, PlaneFacts{Name: name, Held: path})
+			all = append(all, nodeops.PlaneFacts{Name: name, Held: path})
 		case "rival":
-			all = append(all, PlaneFacts{Name: name, Rival: path})
+			all = append(all, nodeops.PlaneFacts{Name: name, Rival: path})
 		}
 	}
 	return all
@@ -36,7 +37,7 @@ func readPlane(out []byte) []PlaneFacts {
 
 // fillAuthorities takes the private keys of authorities that the probe has found, and that
 // belong to an authority in one of etcd's files.
-func (o probeOutput) fillAuthorities(n *NodeFacts, parsed map[string][]*x509.Certificate) {
+func (o probeOutput) fillAuthorities(n *nodeops.NodeFacts, parsed map[string][]*x509.Certificate) {
 	for i, p := range o.parts {
 		if p.name != "authority" || i+1 == len(o.parts) || o.parts[i+1].name != "authority.public" {
 			continue
@@ -46,7 +47,7 @@ func (o probeOutput) fillAuthorities(n *NodeFacts, parsed map[string][]*x509.Cer
 		if public == nil || script.CheckPath(file) != nil {
 			continue
 		}
-		a := AuthorityFacts{Key: file, ID: nodeops.KeyID(public.Bytes)}
+		a := nodeops.AuthorityFacts{Key: file, ID: nodeops.KeyID(public.Bytes)}
 		for _, c := range n.Certs {
 			for at, cert := range parsed[c.Use] {
 				// An authority that was renewed has the same key in two certificates.
@@ -64,14 +65,14 @@ func (o probeOutput) fillAuthorities(n *NodeFacts, parsed map[string][]*x509.Cer
 // AuthorityFor finds a private key with which a certificate can be signed so that those who
 // look at it on a node trust it: on the node itself, or else on another one that was reached.
 // For a machine that has no settings yet, name one that has.
-func (f Facts) AuthorityFor(node, use string) (signer string, a AuthorityFacts, ok bool) {
+func (f Facts) AuthorityFor(node, use string) (signer string, a nodeops.AuthorityFacts, ok bool) {
 	h, err := f.Host(node)
 	trusted, known := nodeops.FindCert(h, nodeops.CertSigners[use])
 	if err != nil || !known {
 		return "", a, false
 	}
 	nodes := slices.Clone(f.Nodes)
-	slices.SortStableFunc(nodes, func(x, y NodeFacts) int {
+	slices.SortStableFunc(nodes, func(x, y nodeops.NodeFacts) int {
 		switch {
 		case x.Node == node && y.Node != node:
 			return -1
@@ -100,29 +101,29 @@ func parseKubeletJoined(meta string) time.Time {
 }
 
 // fillOpenShift reads what the probe tells of a master of OpenShift, and reports whether the node is one.
-func (o probeOutput) fillOpenShift(n *NodeFacts) bool {
+func (o probeOutput) fillOpenShift(n *nodeops.NodeFacts) bool {
 	text := o.find("openshift")
 	if text == nil && !o.operated() {
 		return false
 	}
 	v := script.Answer(text)
-	f := OpenShiftFacts{
+	f := nodeops.OpenShiftFacts{
 		Scripts: nodeops.ParseValues(text, "script"), HasOC: v["oc"] != "", ScriptRan: v["ran"] != "", RestorePod: v["restore_pod"] != "",
 		Images: nodeops.ParseValues(text, "image"), Strays: slices.DeleteFunc(nodeops.ParseValues(text, "entry"), belongsToEtcd), NoPodman: v["no_podman"] != "",
 	}
 	f.Bumps = v["bumps"] != "" || f.Recent()
-	if ovn := v["ovn"]; ovn == OVNCentral || ovn == OVNEachNode {
+	if ovn := v["ovn"]; ovn == nodeops.OVNCentral || ovn == nodeops.OVNEachNode {
 		f.OVN = ovn
 	}
-	n.Platform, n.OpenShift = PlatformOpenShift, f
+	n.Platform, n.OpenShift = nodeops.PlatformOpenShift, f
 	if !o.operated() { // there is no manifest, and no other file has settings
-		n.Env = EnvFacts{Path: n.Root + n.Platform.Traits().Manifest("etcd")}
+		n.Env = etcdconf.EnvFacts{Path: n.Root + n.Platform.Traits().Manifest("etcd")}
 	}
 	if v["fenced"] != "" {
-		n.Platform = PlatformFenced
+		n.Platform = nodeops.PlatformFenced
 	}
 	if o.find("api") != nil {
-		n.APIServer = APIServerPod
+		n.APIServer = nodeops.APIServerPod
 	}
 	return true
 }
@@ -136,8 +137,8 @@ func belongsToEtcd(entry string) bool {
 
 // parsePodLog reads the log of a container as the kubelet keeps it: "TIME stderr F TEXT",
 // where P instead of F says that the next line goes on.
-func parsePodLog(out []byte) []LogLine {
-	var lines []LogLine
+func parsePodLog(out []byte) []nodeops.LogLine {
+	var lines []nodeops.LogLine
 	open := false
 	for raw := range bytes.Lines(out) {
 		parts := strings.SplitN(strings.TrimRight(string(raw), "\r\n"), " ", 4)
@@ -152,7 +153,7 @@ func parsePodLog(out []byte) []LogLine {
 			last := &lines[len(lines)-1]
 			last.Text = nodeops.TruncateLine(last.Text + remote.Clean(parts[3]))
 		} else {
-			lines = append(lines, LogLine{N: len(lines) + 1, Time: at, Unit: "etcd", Text: nodeops.TruncateLine(remote.Clean(parts[3]))})
+			lines = append(lines, nodeops.LogLine{N: len(lines) + 1, Time: at, Unit: "etcd", Text: nodeops.TruncateLine(remote.Clean(parts[3]))})
 		}
 		open = parts[2] == "P"
 	}
@@ -163,14 +164,14 @@ func parsePodLog(out []byte) []LogLine {
 var unitName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9:_.@-]*\.service$`)
 
 // parseToolDoubts reads the lines "refused=REASON|WHO|PATH" of the probe.
-func parseToolDoubts(tool string, text []byte) []ToolDoubt {
-	var doubts []ToolDoubt
+func parseToolDoubts(tool string, text []byte) []nodeops.ToolDoubt {
+	var doubts []nodeops.ToolDoubt
 	for line := range strings.Lines(string(text)) {
 		said, ok := strings.CutPrefix(strings.TrimSuffix(line, "\n"), "refused=")
 		if !ok {
 			continue
 		}
-		d := ToolDoubt{Tool: tool, Reason: "unknown"}
+		d := nodeops.ToolDoubt{Tool: tool, Reason: "unknown"}
 		f := strings.SplitN(said, "|", 3)
 		if len(f) == 3 && slices.Contains([]string{"owner", "mode", "open", "runtime"}, f[0]) && (f[2] == "/" || script.CheckPath(f[2]) == nil) {
 			d.Reason, d.Who, d.Path = f[0], remote.Clean(f[1]), f[2]

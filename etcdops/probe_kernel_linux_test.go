@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/test/testkit/scripttest"
@@ -46,10 +47,10 @@ func TestProbeReportsErrorsOfEtcdsDiskOnly(t *testing.T) {
 	path := "PATH=" + bin + ":" + os.Getenv("PATH")
 	for data, want := range map[string]bool{mountFailingDisk(t): true, t.TempDir(): false} {
 		root := tree(t, map[string]string{"etcd.env": "ETCD_DATA_DIR=" + data + "/etcd\n"})
-		cmd := probeCommand(Config{EnvFile: "/etcd.env", BinDir: "/opt"}, remote.Node{Root: root}, "MARK", nil, "")
+		cmd := probeCommand(nodeops.Config{EnvFile: "/etcd.env", BinDir: "/opt"}, remote.Node{Root: root}, "MARK", nil, "")
 		out, errOut, _ := runScript([]string{"env", path, "sh"}, "", "probe.sh", cmd.Argv[4:]...)
-		var n NodeFacts
-		probeOutput{parts: splitProbe([]byte(out), "MARK"), sent: time.Now(), first: time.Now()}.fill(&n, Config{})
+		var n nodeops.NodeFacts
+		probeOutput{parts: splitProbe([]byte(out), "MARK"), sent: time.Now(), first: time.Now()}.fill(&n, nodeops.Config{})
 		if got := len(n.DiskErrors) > 0; got != want {
 			t.Errorf("failing %t: %q\n%s", want, n.DiskErrors, errOut)
 		}

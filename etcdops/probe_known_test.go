@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -31,14 +32,14 @@ func TestProbeAsksAToolOnce(t *testing.T) {
 		var known toolsKnown
 		look := func(want string, wantStarts int) {
 			t.Helper()
-			cmd := probeCommand(Config{EnvFile: "/etc/etcd.env", BinDir: "/opt"}, remote.Node{Root: dir}, "MARK", known, "")
+			cmd := probeCommand(nodeops.Config{EnvFile: "/etc/etcd.env", BinDir: "/opt"}, remote.Node{Root: dir}, "MARK", known, "")
 			out, errOut, status := runScript(shell, "", "probe.sh", cmd.Argv[4:]...)
 			if status != 0 {
 				t.Fatalf("%v: status %d, %s", shell, status, errOut)
 			}
-			var n NodeFacts
+			var n nodeops.NodeFacts
 			o := probeOutput{parts: splitProbe([]byte(out), "MARK"), sent: time.Now(), first: time.Now(), known: known}
-			known = o.fill(&n, Config{}).tools
+			known = o.fill(&n, nodeops.Config{}).tools
 			log, err := os.ReadFile(starts)
 			if err != nil {
 				t.Fatal(err)

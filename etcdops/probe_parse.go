@@ -36,7 +36,7 @@ type material struct {
 
 // fill puts what the probe said into the facts. It never fails: a part that is
 // missing or broken leaves its facts absent.
-func (o probeOutput) fill(n *NodeFacts, cfg Config) material {
+func (o probeOutput) fill(n *nodeops.NodeFacts, cfg nodeops.Config) material {
 	var m material
 	o.fillHost(&n.Host, o.find("clock"), script.Answer(o.find("host")))
 	n.Host.Addresses = parseAddresses(o.find("addresses"))
@@ -45,7 +45,7 @@ func (o probeOutput) fill(n *NodeFacts, cfg Config) material {
 	if n.Service.Name == "" {
 		n.Service.Name = cmp.Or(cfg.Unit, "etcd.service")
 	}
-	settings := func(_ *EnvFacts, text []byte) (map[string]string, error) { return ParseEnv(text) }
+	settings := func(_ *etcdconf.EnvFacts, text []byte) (map[string]string, error) { return etcdconf.ParseEnv(text) }
 	if pod := o.find("pod"); pod != nil {
 		n.Service, settings = nodeops.StaticPod{}.ParseState(pod), etcdconf.ReadStaticPod
 	}
@@ -66,7 +66,7 @@ func (o probeOutput) fill(n *NodeFacts, cfg Config) material {
 	n.Listeners = parseListeners(o.find("ports"), findMemberPID(ownProcesses(parseProcesses(o.find("running")), n.Root), n.Service))
 	m.tools = o.fillVersions(&n.Versions)
 	o.fillDirs(n)
-	switch j := ParseJournal(o.find("journal")); {
+	switch j := nodeops.ParseJournal(o.find("journal")); {
 	case o.find("pod") != nil:
 		n.Journal = parsePodLog(o.find("journal"))
 	case managed:
@@ -74,7 +74,7 @@ func (o probeOutput) fill(n *NodeFacts, cfg Config) material {
 	case len(j) > 0:
 		n.Journal = j
 	default:
-		n.Journal = ParseJournalShort(o.find("journal.short"))
+		n.Journal = nodeops.ParseJournalShort(o.find("journal.short"))
 	}
 	n.OOM, n.DiskErrors = cleanLines(o.find("oom"), 20), cleanLines(o.find("disk-errors"), 20)
 	if unit := script.Answer(o.find("unit"))["unit"]; unitName.MatchString(unit) {
@@ -82,15 +82,15 @@ func (o probeOutput) fill(n *NodeFacts, cfg Config) material {
 	}
 	n.OtherEtcd = parseOtherUnits(o.find("others"))
 	needs := script.Answer(o.find("needs"))
-	n.Needs = NeedFacts{Locked: remote.Clean(needs["locked"]), Lacks: remote.Clean(needs["lacks"])}
+	n.Needs = nodeops.NeedFacts{Locked: remote.Clean(needs["locked"]), Lacks: remote.Clean(needs["lacks"])}
 	n.Runs = cleanLines(o.find("runs"), 200)
 	m.mayRunVault = o.suggestsStarVault()
 	m.readyz = script.Answer(o.find("readyz"))["url"]
 	n.Snapshots = nodeops.ParseSnapshotFiles(o.find("snapshots"), n.Node, nodeops.ListEtcdUsers(*n))
 	o.fillPlatform(n)
 	switch {
-	case driven && n.Platform == PlatformContainer:
-		n.Platform = PlatformSystemd
+	case driven && n.Platform == nodeops.PlatformContainer:
+		n.Platform = nodeops.PlatformSystemd
 	case contained && !driven:
 		nodeops.MarkContainerized(n)
 	}
@@ -106,7 +106,7 @@ func parseOtherUnits(text []byte) (units []string) {
 	return units
 }
 
-func (o probeOutput) fillHost(h *HostFacts, clock []byte, v map[string]string) {
+func (o probeOutput) fillHost(h *nodeops.HostFacts, clock []byte, v map[string]string) {
 	h.Hostname, h.MachineID = remote.Clean(v["hostname"]), remote.Clean(v["machine_id"])
 	h.BootID, h.Kernel = remote.Clean(v["boot_id"]), remote.Clean(v["kernel"])
 	if script.CheckPath(v["kubeadm"]) == nil {
@@ -140,7 +140,7 @@ func (o probeOutput) fillHost(h *HostFacts, clock []byte, v map[string]string) {
 }
 
 // fillEnv reads the file with etcd's settings, in the form that it has on the platform.
-func (o probeOutput) fillEnv(e *EnvFacts, parse func(*EnvFacts, []byte) (map[string]string, error)) {
+func (o probeOutput) fillEnv(e *etcdconf.EnvFacts, parse func(*etcdconf.EnvFacts, []byte) (map[string]string, error)) {
 	v := script.Answer(o.find("env"))
 	e.Path = v["path"]
 	e.Exists = v["exists"] == "1"
@@ -165,7 +165,7 @@ func (o probeOutput) fillEnv(e *EnvFacts, parse func(*EnvFacts, []byte) (map[str
 	e.Error = remote.Clean(err.Error())
 }
 
-func (o probeOutput) fillCerts(n *NodeFacts, m *material) {
+func (o probeOutput) fillCerts(n *nodeops.NodeFacts, m *material) {
 	parsed := map[string][]*x509.Certificate{} // by use
 	texts := map[string][]byte{}               // by path: what serves several purposes is sent once
 	for i, p := range o.parts {
@@ -173,7 +173,7 @@ func (o probeOutput) fillCerts(n *NodeFacts, m *material) {
 			continue
 		}
 		v := script.Answer(p.text)
-		c := CertFacts{Path: v["path"], Use: v["use"], Key: v["key"]}
+		c := nodeops.CertFacts{Path: v["path"], Use: v["use"], Key: v["key"]}
 		if text := o.belonging(i, "cert.text"); text != nil {
 			texts[c.Path] = text
 		}
@@ -212,12 +212,12 @@ func (o probeOutput) fillCerts(n *NodeFacts, m *material) {
 		}
 	}
 	// What Kubernetes' own authority has not signed, somebody else takes care of.
-	n.Certs = slices.DeleteFunc(n.Certs, func(c CertFacts) bool { return c.Use == "kube" && (c.ChainOK == nil || !*c.ChainOK) })
+	n.Certs = slices.DeleteFunc(n.Certs, func(c nodeops.CertFacts) bool { return c.Use == "kube" && (c.ChainOK == nil || !*c.ChainOK) })
 	o.fillAuthorities(n, parsed)
 }
 
 // fillKeyDefect records what the probe says against a certificate's key, unless the certificate has an error itself.
-func fillKeyDefect(c *CertFacts, said map[string]string) {
+func fillKeyDefect(c *nodeops.CertFacts, said map[string]string) {
 	switch {
 	case c.Error != "":
 	case said["key_missing"] == "1":
@@ -246,7 +246,7 @@ func (o probeOutput) belonging(i int, name string) []byte {
 }
 
 // matchClient compares the client's key, which is here, with its certificate.
-func (o probeOutput) matchClient(n *NodeFacts, m *material) {
+func (o probeOutput) matchClient(n *nodeops.NodeFacts, m *material) {
 	if len(m.client.cert) == 0 || len(m.client.key) == 0 {
 		return
 	}
@@ -272,11 +272,11 @@ func (m *material) take(use string, text []byte) {
 	}
 }
 
-func (o probeOutput) fillDirs(n *NodeFacts) {
+func (o probeOutput) fillDirs(n *nodeops.NodeFacts) {
 	n.Data = parseDir(o.find("data"))
 	n.WAL = parseDir(o.find("wal"))
 	// An answer that was cut off does not say that a log is gone.
-	for name, dir := range map[string]*DirFacts{"data": &n.Data, "wal": &n.WAL} {
+	for name, dir := range map[string]*nodeops.DirFacts{"data": &n.Data, "wal": &n.WAL} {
 		if !o.whole(name) && dir.Error == "" {
 			dir.Error = "the probe was interrupted before this check"
 		}
@@ -290,13 +290,13 @@ func (o probeOutput) fillDirs(n *NodeFacts) {
 	// agree, nothing is claimed about the directory.
 	want := n.Env.DataDir()
 	if hasSettings(n.Env) && n.Data.Path != want {
-		n.Data = DirFacts{Path: want, FreeInodes: -1, Error: "the probe did not check it"}
+		n.Data = nodeops.DirFacts{Path: want, FreeInodes: -1, Error: "the probe did not check it"}
 	}
 	if n.Data.Path == "" && n.Data.Error == "" {
 		n.Data.Error = "no data directory is configured"
 	}
 	if wal := n.Env.WALDir(); wal != "" && n.WAL.Path != wal {
-		n.WAL = DirFacts{Path: wal, FreeInodes: -1, Error: "the probe did not check it"}
+		n.WAL = nodeops.DirFacts{Path: wal, FreeInodes: -1, Error: "the probe did not check it"}
 	}
 	if script.Answer(o.find("wal"))["inside"] == "1" && n.Data.Error == "" {
 		d := n.Data
@@ -320,9 +320,9 @@ func (o probeOutput) paths(key string, parts ...string) []string {
 	return paths
 }
 
-func parseDir(text []byte) DirFacts {
+func parseDir(text []byte) nodeops.DirFacts {
 	v := script.Answer(text)
-	d := DirFacts{
+	d := nodeops.DirFacts{
 		Path: v["path"], Real: v["real"], Exists: v["exists"] == "1", MountPoint: v["mount"] == "1",
 		Empty: v["empty"] == "1", HasMember: v["member"] == "1", SELinux: remote.Clean(v["selinux"]),
 		FreeInodes: -1,
@@ -333,13 +333,13 @@ func parseDir(text []byte) DirFacts {
 	if n, err := strconv.ParseInt(v["inodes"], 10, 64); err == nil {
 		d.FreeInodes = n
 	}
-	var meta PathStat
+	var meta nodeops.PathStat
 	nodeops.ParseMeta(&meta, cmp.Or(v["meta"], v["parent"]))
 	d.Device = meta.Device
 	if d.Exists {
 		d.Owner, d.Group, d.Mode = remote.Clean(meta.Owner), remote.Clean(meta.Group), meta.Mode
 	}
-	var db PathStat
+	var db nodeops.PathStat
 	if nodeops.ParseMeta(&db, v["db"]); db.Inode != "" {
 		d.HasDB, d.DBBytes, d.DBUsedBytes = true, db.SizeBytes, usedBytes(v["dbpage"])
 	}
@@ -387,6 +387,6 @@ func cleanLines(text []byte, limit int) []string {
 }
 
 // hasSettings reports whether etcd's settings were read. A manifest that a repair cannot edit has an error and values.
-func hasSettings(e EnvFacts) bool {
+func hasSettings(e etcdconf.EnvFacts) bool {
 	return (e.Exists || len(e.From) > 0) && (e.Error == "" || len(e.From) == 0 && len(e.Values) > 0)
 }

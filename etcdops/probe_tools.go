@@ -13,7 +13,7 @@ type toolFields struct {
 	version, path, stamp *string
 }
 
-func listToolFields(t *ToolVersions) []toolFields {
+func listToolFields(t *nodeops.ToolVersions) []toolFields {
 	return []toolFields{
 		{"etcd", "etcd Version:", &t.Etcd, &t.EtcdPath, &t.EtcdStamp},
 		{"etcdctl", "etcdctl version:", &t.Etcdctl, &t.EtcdctlPath, &t.EtcdctlStamp},
@@ -23,7 +23,7 @@ func listToolFields(t *ToolVersions) []toolFields {
 
 // fillVersions reads the tools' versions: what a tool said now or, where its
 // file is the same, what it said before. What is known then is returned.
-func (o probeOutput) fillVersions(t *ToolVersions) toolsKnown {
+func (o probeOutput) fillVersions(t *nodeops.ToolVersions) toolsKnown {
 	known := toolsKnown{}
 	for _, tool := range listToolFields(t) {
 		text := o.find("version." + tool.name)
@@ -36,7 +36,7 @@ func (o probeOutput) fillVersions(t *ToolVersions) toolsKnown {
 		}
 		for line := range strings.Lines(string(text)) {
 			if s, ok := strings.CutPrefix(line, tool.prefix); ok {
-				if v, ok := ParseVersion(s); ok {
+				if v, ok := nodeops.ParseVersion(s); ok {
 					*tool.version = v.String()
 				}
 			}

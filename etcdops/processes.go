@@ -8,14 +8,15 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 )
 
 // parseProcesses reads the etcd processes: "process=PID STAT", with
 // "container" behind it for one of a container, and one line
 // arg=… for each argument, or args=… with all of them.
-func parseProcesses(text []byte) []ProcessFacts {
-	var all []ProcessFacts
+func parseProcesses(text []byte) []nodeops.ProcessFacts {
+	var all []nodeops.ProcessFacts
 	for line := range strings.Lines(string(text)) {
 		key, value, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "=")
 		switch key {
@@ -23,7 +24,7 @@ func parseProcesses(text []byte) []ProcessFacts {
 			pid, stat, _ := strings.Cut(value, " ")
 			n, err := strconv.Atoi(pid)
 			if err == nil && len(all) < 100 {
-				all = append(all, ProcessFacts{PID: n, StoppedState: strings.HasPrefix(stat, "T") || strings.HasPrefix(stat, "t"),
+				all = append(all, nodeops.ProcessFacts{PID: n, StoppedState: strings.HasPrefix(stat, "T") || strings.HasPrefix(stat, "t"),
 					Container: strings.HasSuffix(stat, " container")})
 			}
 		case "arg", "args":
@@ -42,15 +43,15 @@ func parseProcesses(text []byte) []ProcessFacts {
 			}
 		}
 	}
-	return slices.DeleteFunc(all, func(p ProcessFacts) bool { return len(p.Argv) == 0 })
+	return slices.DeleteFunc(all, func(p nodeops.ProcessFacts) bool { return len(p.Argv) == 0 })
 }
 
 // ownProcesses leaves out what is not a member of this node: the etcd that the
 // probe itself asks for its version meanwhile, and, on a node with a Root, what
 // runs for another node of the lab on the same machine (only what names a path
 // below the Root belongs to it).
-func ownProcesses(all []ProcessFacts, root string) []ProcessFacts {
-	return slices.DeleteFunc(all, func(p ProcessFacts) bool {
+func ownProcesses(all []nodeops.ProcessFacts, root string) []nodeops.ProcessFacts {
+	return slices.DeleteFunc(all, func(p nodeops.ProcessFacts) bool {
 		if len(p.Argv) == 2 && p.Argv[1] == "--version" || len(p.Argv) > 1 && p.Argv[1] == "grpc-proxy" {
 			return true
 		}
@@ -60,7 +61,7 @@ func ownProcesses(all []ProcessFacts, root string) []ProcessFacts {
 
 // parsePorts finds out which of the wanted ports somebody listens on, in lines
 // "ADDRESS:PORT [process]".
-func parsePorts(text []byte, wanted []PortFact) []PortFact {
+func parsePorts(text []byte, wanted []etcdconf.PortFact) []etcdconf.PortFact {
 	if len(strings.TrimSpace(string(text))) == 0 {
 		return nil // nobody could tell; that is not the same as "closed"
 	}
@@ -81,9 +82,9 @@ func parsePorts(text []byte, wanted []PortFact) []PortFact {
 }
 
 // findMemberPID returns the process of the node's member among those that an administrator has started; 0 if it is not clear.
-func findMemberPID(trusted []ProcessFacts, s ServiceFacts) int {
+func findMemberPID(trusted []nodeops.ProcessFacts, s nodeops.ServiceFacts) int {
 	switch {
-	case slices.ContainsFunc(trusted, func(p ProcessFacts) bool { return p.PID == s.MainPID }):
+	case slices.ContainsFunc(trusted, func(p nodeops.ProcessFacts) bool { return p.PID == s.MainPID }):
 		return s.MainPID
 	case len(trusted) == 1 && s.Pod() && s.Running():
 		return trusted[0].PID

@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
@@ -111,7 +112,7 @@ func TestOnlyRealComponentsChooseFiles(t *testing.T) {
 			c.process.start(t, n, "kube-apiserver", "--encryption-provider-config="+n.dir+"/opt/chosen")
 			for _, shell := range shells(t) {
 				_, errOut, status := runScript(shell, "", "archive.sh", n.dir, "")
-				if status != 0 || slices.Contains(ParseArchived([]byte(errOut)).Files, "opt/chosen") != c.api {
+				if status != 0 || slices.Contains(nodeops.ParseArchived([]byte(errOut)).Files, "opt/chosen") != c.api {
 					t.Errorf("%v: the archive: status %d\n%s", shell, status, errOut)
 				}
 				if keys := n.look(t, shell).KeyNames; slices.Contains(keys, "chosen") != c.api {
@@ -122,7 +123,7 @@ func TestOnlyRealComponentsChooseFiles(t *testing.T) {
 			c.process.start(t, n, "etcd", "--force-new-cluster", "--key-file="+n.dir+"/opt/chosen")
 			for _, shell := range shells(t) {
 				facts := n.look(t, shell)
-				forced := slices.ContainsFunc(facts.Running, func(p ProcessFacts) bool { return slices.Contains(p.Argv, "--force-new-cluster") })
+				forced := slices.ContainsFunc(facts.Running, func(p nodeops.ProcessFacts) bool { return slices.Contains(p.Argv, "--force-new-cluster") })
 				if key := facts.Env.Values["ETCD_KEY_FILE"]; (key != "") != c.etcd || forced != c.etcd {
 					t.Errorf("%v: etcd's key is %q, its processes are %+v", shell, key, facts.Running)
 				}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
@@ -18,7 +18,7 @@ const namesPerCommand = 20
 
 // Deletion is a group of objects, or its largest ones, that can be deleted under the alarm NOSPACE.
 type Deletion struct {
-	objects.Group
+	kubeobject.Group
 	// Count and Frees are how many objects go, and their size.
 	Count, Frees int64
 }
@@ -44,7 +44,7 @@ func (u UsageFacts) PlanDeletions() []Deletion {
 	return nil
 }
 
-func canDelete(g objects.Group) bool {
+func canDelete(g kubeobject.Group) bool {
 	custom := strings.Contains(g.Kind, ".") && nodeops.CheckObjectName(g.Kind) == nil
 	system := strings.HasPrefix(g.Namespace, "kube-") || strings.HasPrefix(g.Namespace, "openshift")
 	return (custom || slices.Contains(deletableKinds, g.Kind)) && !g.Finalizers && (!system || g.Kind == "Event") &&

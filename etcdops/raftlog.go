@@ -22,7 +22,7 @@ import (
 
 // LogEnd is the end of a log with what is needed to write one more record to it.
 type LogEnd struct {
-	LogFacts
+	nodeops.LogFacts
 	// File is the last file of the log, and Offset is where its last whole record ends.
 	File   string
 	Offset int64

@@ -22,13 +22,14 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
 // readLogOf reads the end of a log as the program does.
-func readLogOf(t testing.TB, conn remote.Conn, h Host, tag string) (end LogEnd, asked int, err error) {
+func readLogOf(t testing.TB, conn remote.Conn, h nodeops.Host, tag string) (end LogEnd, asked int, err error) {
 	t.Helper()
 	end, err = ReadLogEnd(func(whole bool) (remote.Result, error) {
 		asked++
@@ -43,7 +44,7 @@ func readLogOf(t testing.TB, conn remote.Conn, h Host, tag string) (end LogEnd, 
 }
 
 // markLogOf marks the log of a copy as committed, as the program does.
-func markLogOf(t testing.TB, conn remote.Conn, h Host, tag string, end LogEnd) {
+func markLogOf(t testing.TB, conn remote.Conn, h nodeops.Host, tag string, end LogEnd) {
 	t.Helper()
 	record, err := end.Committed()
 	if err != nil {
@@ -122,7 +123,7 @@ func TestLogIsMarkedToItsEnd(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			root := t.TempDir()
 			conn := &localConn{node: remote.Node{Name: "master-1", Root: root}}
-			h := Host{Facts: NodeFacts{Node: "master-1", Root: root, Data: DirFacts{Path: "/var/lib/etcd"}}}
+			h := nodeops.Host{Facts: nodeops.NodeFacts{Node: "master-1", Root: root, Data: nodeops.DirFacts{Path: "/var/lib/etcd"}}}
 			dir := nodeops.CopiedWALDir(h, tag)
 			if err := os.MkdirAll(filepath.Dir(dir), 0o700); err != nil {
 				t.Fatal(err)
@@ -213,7 +214,7 @@ func TestLastWriteSurvivesACrash(t *testing.T) {
 		for _, n := range c.nodes {
 			c.kill(n.Name)
 		}
-		newest, furthest := "", LogFacts{}
+		newest, furthest := "", nodeops.LogFacts{}
 		for _, n := range f.Nodes {
 			log, _, err := readLogOf(t, c.conns[n.Node], hosts(t, f)[n.Node], "")
 			if err != nil || log.ClusterID != n.Env.ClusterID() {
@@ -257,7 +258,7 @@ func TestLastWriteSurvivesACrash(t *testing.T) {
 // client talks to a member in this process: a confirmed write is known at once.
 func (c *cluster) client(name string) *clientv3.Client {
 	c.t.Helper()
-	values, err := ParseEnv([]byte(read(c.t, filepath.Join(c.node(name).Root, "etc/etcd.env"))))
+	values, err := etcdconf.ParseEnv([]byte(read(c.t, filepath.Join(c.node(name).Root, "etc/etcd.env"))))
 	if err != nil {
 		c.t.Fatal(err)
 	}

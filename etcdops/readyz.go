@@ -17,21 +17,21 @@ import (
 const maxReadyz = 16 << 10
 
 // Readyz asks a node's API server alone, where the last look has found one.
-func (c *Collector) Readyz(ctx context.Context, node string) ReadyzFacts {
+func (c *Collector) Readyz(ctx context.Context, node string) nodeops.ReadyzFacts {
 	s, _ := c.clients.state(node)
 	if s.material.readyz == "" {
-		return ReadyzFacts{}
+		return nodeops.ReadyzFacts{}
 	}
 	conn, err := c.access.conns.Conn(ctx, node)
 	if err != nil {
-		return ReadyzFacts{Answer: remote.Clean(err.Error())}
+		return nodeops.ReadyzFacts{Answer: remote.Clean(err.Error())}
 	}
 	return askReadyz(ctx, s.material.readyz, conn.Dial, askTimeout)
 }
 
 // askReadyz asks a node's API server, through the node's tunnel, whether it is ready.
 // Nodes often have no tool that could ask.
-func askReadyz(ctx context.Context, url string, dial dialFunc, limit time.Duration) ReadyzFacts {
+func askReadyz(ctx context.Context, url string, dial dialFunc, limit time.Duration) nodeops.ReadyzFacts {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	transport := &http.Transport{
@@ -43,24 +43,24 @@ func askReadyz(ctx context.Context, url string, dial dialFunc, limit time.Durati
 	defer transport.CloseIdleConnections()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
-		return ReadyzFacts{Answer: remote.Clean(err.Error())}
+		return nodeops.ReadyzFacts{Answer: remote.Clean(err.Error())}
 	}
 	res, err := transport.RoundTrip(req)
 	if err != nil {
-		return ReadyzFacts{Asked: true, Answer: nodeops.TruncateLine(remote.Clean(err.Error()))}
+		return nodeops.ReadyzFacts{Asked: true, Answer: nodeops.TruncateLine(remote.Clean(err.Error()))}
 	}
 	defer res.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(res.Body, maxReadyz))
 	if err != nil {
-		return ReadyzFacts{Asked: true, Answer: nodeops.TruncateLine(remote.Clean(err.Error()))}
+		return nodeops.ReadyzFacts{Asked: true, Answer: nodeops.TruncateLine(remote.Clean(err.Error()))}
 	}
 	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
 	last := nodeops.TruncateLine(remote.Clean(lines[len(lines)-1]))
 	switch res.StatusCode {
 	case http.StatusOK:
-		return ReadyzFacts{Asked: true, OK: true, Answer: last}
+		return nodeops.ReadyzFacts{Asked: true, OK: true, Answer: last}
 	case http.StatusUnauthorized, http.StatusForbidden:
-		return ReadyzFacts{Mute: true, Answer: remote.Clean(res.Status)}
+		return nodeops.ReadyzFacts{Mute: true, Answer: remote.Clean(res.Status)}
 	}
-	return ReadyzFacts{Asked: true, Answer: fmt.Sprintf("%d %s", res.StatusCode, last)}
+	return nodeops.ReadyzFacts{Asked: true, Answer: fmt.Sprintf("%d %s", res.StatusCode, last)}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // Recovery is a way to get back data that no snapshot has. Its result is a new snapshot, which a restore uses.
@@ -23,7 +24,7 @@ const (
 
 // CanReplay reports whether a node's WAL, or the WAL archive beside a snapshot, spans the snapshot's last entry, or has
 // begun with its restore. Only the replay proves that the WAL continues it, and is intact.
-func (f Facts) CanReplay(s Snapshot) bool {
+func (f Facts) CanReplay(s nodeops.Snapshot) bool {
 	i := slices.IndexFunc(f.Copies.List, func(c Copy) bool { return c.Node == s.Node && c.Path == s.Path })
 	if i < 0 || f.Platform().Traits().Operated {
 		return false
@@ -38,7 +39,7 @@ func (f Facts) CanReplay(s Snapshot) bool {
 func (f Facts) WasRestoredFrom(c etcddb.Copy) bool {
 	return slices.ContainsFunc(f.Copies.Restores, func(r RestoreRecord) bool {
 		isSource := r.Source.Revision == c.Revision && (len(r.Source.Members) == 0 || ShareMember(r.Source.Members, c.ListMemberIDs()))
-		return isSource && slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool {
+		return isSource && slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
 			return n.Reachable && n.WAL.FirstEntry == 1 && slices.Contains(r.Founded, n.Log.MemberID)
 		})
 	})
@@ -46,7 +47,7 @@ func (f Facts) WasRestoredFrom(c etcddb.Copy) bool {
 
 // WALSpans reports whether a node's WAL spans the last entry of a snapshot.
 func (f Facts) WALSpans(base etcddb.Copy) bool {
-	return slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool {
+	return slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
 		endsBefore := n.Log.Known() && (n.Log.Index < base.Applied || n.Log.Term < base.Term)
 		return n.Reachable && n.WAL.FirstEntry > 0 && n.WAL.FirstEntry <= base.Applied && !endsBefore
 	})
@@ -78,7 +79,7 @@ type PotentialLoss struct {
 }
 
 // ListSnapshots is Facts.Snapshots with those in Saved. A healthy cluster's diagnosis does not search for them.
-func (p PotentialLoss) ListSnapshots(f Facts) []Snapshot {
+func (p PotentialLoss) ListSnapshots(f Facts) []nodeops.Snapshot {
 	all := f.Snapshots()
 	for _, saved := range p.Saved {
 		if !f.Copies.Has(LocalNode, saved.Path) {
@@ -87,7 +88,7 @@ func (p PotentialLoss) ListSnapshots(f Facts) []Snapshot {
 			all = append(all, s)
 		}
 	}
-	SortSnapshots(all)
+	nodeops.SortSnapshots(all)
 	return all
 }
 

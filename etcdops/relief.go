@@ -3,6 +3,8 @@ package etcdops
 import (
 	"slices"
 	"time"
+
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // Relief is what novatui can do on a node whose disk is full or whose clock is wrong without
@@ -37,9 +39,9 @@ func (f Facts) Relief(node string) Relief {
 }
 
 // Helps reports whether that is enough: the clock can be set, or etcd has room then.
-func (r Relief) Helps(n NodeFacts) bool {
+func (r Relief) Helps(n nodeops.NodeFacts) bool {
 	d, full := n.FullDir()
-	return r.Clock || full && r.Bytes > 0 && d.FreeInodes != 0 && d.FreeBytes+r.Bytes >= RoomBytes
+	return r.Clock || full && r.Bytes > 0 && d.FreeInodes != 0 && d.FreeBytes+r.Bytes >= nodeops.RoomBytes
 }
 
 // MaxSkew is by how much clocks may differ: etcd's peers complain from there on (rafthttp,

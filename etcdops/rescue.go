@@ -4,13 +4,14 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/majority"
 )
 
 // CanRescue reports whether a member's database is corrupt, and a rescue has something to read: records in such a
 // database, or WALs that continue an empty cluster or a snapshot.
 func (f Facts) CanRescue() bool {
-	corrupt := slices.DeleteFunc(slices.Clone(f.Nodes), func(n NodeFacts) bool {
+	corrupt := slices.DeleteFunc(slices.Clone(f.Nodes), func(n nodeops.NodeFacts) bool {
 		own, _ := f.Copies.Of(n.Node)
 		return own.Condition != etcddb.Damaged && own.Condition != etcddb.Torn || !n.Log.Known() && n.Data.DBUsedBytes == 0
 	})
@@ -20,7 +21,7 @@ func (f Facts) CanRescue() bool {
 }
 
 // mayHaveAllWrites reports whether a node's WAL begins with its first entry, and nothing shows that a restore wrote that.
-func (f Facts) mayHaveAllWrites(n NodeFacts) bool {
+func (f Facts) mayHaveAllWrites(n nodeops.NodeFacts) bool {
 	_, tag := n.Env.Founded()
 	isRestored := tag != "" || n.Log.SeenRevision > int64(n.Log.Index)+1 || //nolint:gosec // A log is far shorter than that.
 		slices.ContainsFunc(f.Copies.Restores, func(r RestoreRecord) bool { return slices.Contains(r.Founded, n.Log.MemberID) })
@@ -28,8 +29,8 @@ func (f Facts) mayHaveAllWrites(n NodeFacts) bool {
 }
 
 // HasLogBeyond reports whether any node's WAL has entries that a responding member has not applied.
-func (f Facts) HasLogBeyond(member NodeFacts) bool {
-	return slices.ContainsFunc(f.Nodes, func(n NodeFacts) bool { return n.Log.Index > member.Endpoint.Applied })
+func (f Facts) HasLogBeyond(member nodeops.NodeFacts) bool {
+	return slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Log.Index > member.Endpoint.Applied })
 }
 
 // HasMajorityOfWALs reports whether most nodes have a WAL with a readable end. One of them has each acknowledged write.

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/test/testkit"
@@ -83,7 +84,7 @@ func TestSalvageWithTheBuilders(t *testing.T) {
 		t.Fatalf("%v\n%s", err, res.Stderr)
 	}
 	s, err := h.InspectSnapshot(t.Context(), conn, file, tag)
-	if err != nil || s.Error != "" || s.Hash != HashOK || s.TotalKeys != 10 {
+	if err != nil || s.Error != "" || s.Hash != nodeops.HashOK || s.TotalKeys != 10 {
 		t.Errorf("salvaged %+v, %v", s, err)
 	}
 	after := listing(t, h.Facts.Data.Path)

@@ -21,8 +21,8 @@ const silence = time.Minute
 
 // saver is the member of which a snapshot is taken: a healthy one that has applied most, and not the leader, which has
 // more to do.
-func (f Facts) saver() (NodeFacts, bool) {
-	var best NodeFacts
+func (f Facts) saver() (nodeops.NodeFacts, bool) {
+	var best nodeops.NodeFacts
 	for _, n := range f.Nodes {
 		e := n.Endpoint
 		switch {
@@ -67,8 +67,8 @@ func (c *Collector) SaveCurrent(ctx context.Context, f Facts, to io.Writer) (Sna
 
 // dateRead returns a time that neither the operator's clock nor the node's had passed when a read on it began. It is
 // zero unless all members follow one leader: a stale member that was forced into a cluster of its own serves reads too.
-func (f Facts) dateRead(n NodeFacts, began time.Time) time.Time {
-	isApart := func(other NodeFacts) bool {
+func (f Facts) dateRead(n nodeops.NodeFacts, began time.Time) time.Time {
+	isApart := func(other nodeops.NodeFacts) bool {
 		return !other.Bare() && (!other.Endpoint.Healthy || other.Endpoint.LeaderID != n.Endpoint.LeaderID)
 	}
 	if n.Host.SkewErrorMillis < 0 || slices.ContainsFunc(f.Nodes, isApart) {
@@ -84,7 +84,7 @@ func (f Facts) HasHealthyMember() bool {
 }
 
 // ListSurvivors returns the nodes whose data may be worth saving while there is no quorum, the newest first.
-func (f Facts) ListSurvivors() (nodes []NodeFacts) {
+func (f Facts) ListSurvivors() (nodes []nodeops.NodeFacts) {
 	for _, n := range f.Nodes {
 		own, _ := f.Copies.Of(n.Node)
 		_, corrupt := f.Copies.FindCorrupt(n.Node)
@@ -92,20 +92,20 @@ func (f Facts) ListSurvivors() (nodes []NodeFacts) {
 			nodes = append(nodes, n)
 		}
 	}
-	rank := func(n NodeFacts) int {
+	rank := func(n nodeops.NodeFacts) int {
 		if i := slices.IndexFunc(f.Copies.List, func(c Copy) bool { return c.Node == n.Node && c.own() && c.Condition == etcddb.Whole }); i >= 0 {
 			return i
 		}
 		return len(f.Copies.List) // It was not read, so only its WAL can tell.
 	}
-	slices.SortStableFunc(nodes, func(a, b NodeFacts) int {
+	slices.SortStableFunc(nodes, func(a, b nodeops.NodeFacts) int {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.Log.Term, a.Log.Term), cmp.Compare(b.Log.Index, a.Log.Index))
 	})
 	return nodes
 }
 
 // SaveMember writes a snapshot of a member that responds. etcd gives one without quorum too.
-func (c *Collector) SaveMember(ctx context.Context, f Facts, n NodeFacts, to io.Writer) error {
+func (c *Collector) SaveMember(ctx context.Context, f Facts, n nodeops.NodeFacts, to io.Writer) error {
 	e, err := c.clients.endpointOf(n)
 	if err != nil {
 		return err

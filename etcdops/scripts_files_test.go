@@ -5,6 +5,7 @@ import (
 	"os/user"
 	"testing"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote/script"
 )
 
@@ -47,7 +48,7 @@ func TestStat(t *testing.T) {
 			t.Fatal(err)
 		}
 		out, errOut, status := runScript(shell, "", "stat.sh", dir+"/d", dir+"/d/member/f", dir+"/none/at/all", dir+"/l")
-		s, err := ParseStat([]byte(out))
+		s, err := nodeops.ParseStat([]byte(out))
 		if status != 0 || err != nil || len(s) != 4 {
 			t.Fatalf("%v: status %d, %v %s", shell, status, err, errOut)
 		}
@@ -64,7 +65,7 @@ func TestStat(t *testing.T) {
 		}
 		out, _, _ = runScript(shell, "", "stat.sh", "brief", dir+"/d", dir+"/none/at/all")
 		d.FreeBytes, d.TotalBytes, d.SELinux = 0, 0, ""
-		if s, err = ParseStat([]byte(out)); err != nil || len(s) != 2 || s[dir+"/d"] != d || s[dir+"/none/at/all"].Exists() {
+		if s, err = nodeops.ParseStat([]byte(out)); err != nil || len(s) != 2 || s[dir+"/d"] != d || s[dir+"/none/at/all"].Exists() {
 			t.Errorf("%v: brief: got %+v, %v, want %+v", shell, s, err, d)
 		}
 	}

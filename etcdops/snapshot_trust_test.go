@@ -53,13 +53,13 @@ func TestPlantedSnapshotIsNeverChosenByItself(t *testing.T) {
 		t.Fatal(err)
 	}
 	conn := &localConn{node: remote.Node{Name: "n", Root: dir}}
-	out, err := probe(t.Context(), conn, Config{SnapshotDirs: []string{"/tmp"}}, nil, "")
+	out, err := probe(t.Context(), conn, nodeops.Config{SnapshotDirs: []string{"/tmp"}}, nil, "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := NodeFacts{Node: "n"}
-	out.fill(&n, Config{})
-	found := Facts{Nodes: []NodeFacts{n}}.Snapshots()
+	n := nodeops.NodeFacts{Node: "n"}
+	out.fill(&n, nodeops.Config{})
+	found := Facts{Nodes: []nodeops.NodeFacts{n}}.Snapshots()
 	if len(found) == 0 || filepath.Base(found[0].Path) != name(3) || !found[0].Trusted() {
 		t.Fatalf("%d found, the first is %+v", len(found), found[:min(1, len(found))])
 	}
@@ -71,7 +71,7 @@ func TestPlantedSnapshotIsNeverChosenByItself(t *testing.T) {
 	if len(found) > 300 {
 		t.Errorf("%d files are listed", len(found))
 	}
-	h := Host{Facts: n}
+	h := nodeops.Host{Facts: n}
 	for file, want := range map[string]string{name(3): "", name(9): "owner", name(8): "mode", name(10): "link"} {
 		c, err := h.SnapshotOwner(filepath.Join(tmp, file))
 		if err != nil {

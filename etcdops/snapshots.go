@@ -13,8 +13,8 @@ import (
 // Snapshots is what a restore could start from, on all nodes, in the order of SortSnapshots. Where
 // the copies of the data were looked for these are all of them: also data that somebody set
 // aside, and the databases of members that are down.
-func (f Facts) Snapshots() []Snapshot {
-	var all []Snapshot
+func (f Facts) Snapshots() []nodeops.Snapshot {
+	var all []nodeops.Snapshot
 	for _, n := range f.Nodes {
 		all = append(all, f.Copies.listMissed(n)...)
 	}
@@ -31,16 +31,16 @@ func (f Facts) Snapshots() []Snapshot {
 			all[i].Condition = etcddb.Damaged
 		}
 	}
-	SortSnapshots(all)
+	nodeops.SortSnapshots(all)
 	return all
 }
 
 // listMissed returns the snapshots that the probe saw on a node, and the search did not get to.
-func (c CopiesFacts) listMissed(n NodeFacts) []Snapshot {
+func (c CopiesFacts) listMissed(n nodeops.NodeFacts) []nodeops.Snapshot {
 	if _, unseen := c.Unseen[n.Node]; !c.LookedAt.IsZero() && !unseen && len(c.Unsearched[n.Node]) == 0 {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(n.Snapshots), func(s Snapshot) bool { return c.Has(n.Node, s.Path) })
+	return slices.DeleteFunc(slices.Clone(n.Snapshots), func(s nodeops.Snapshot) bool { return c.Has(n.Node, s.Path) })
 }
 
 // Has reports whether the search found a file.
@@ -52,7 +52,7 @@ func (c CopiesFacts) Has(node, path string) bool {
 func (f Facts) ListHolders(path string) []string {
 	var nodes []string
 	for _, n := range f.Nodes {
-		listed := slices.ContainsFunc(n.Snapshots, func(s Snapshot) bool { return s.Path == path })
+		listed := slices.ContainsFunc(n.Snapshots, func(s nodeops.Snapshot) bool { return s.Path == path })
 		if n.Reachable && (listed || f.Copies.Has(n.Node, path)) {
 			nodes = append(nodes, n.Node)
 		}
@@ -97,10 +97,10 @@ func (f Facts) ExplainNoSnapshot() msg.Msg {
 }
 
 // toSnapshot returns the backup that the search has found, with how it compares to the newest data.
-func (c Copy) toSnapshot() Snapshot {
+func (c Copy) toSnapshot() nodeops.Snapshot {
 	s := nodeops.NewSnapshot(c.Node, c.Path)
 	nodeops.ApplyCopy(&s, c.Copy)
-	s.Doubt, s.Lacks, s.Descent = SnapshotDoubt(c.Doubt), c.To.Second, c.Descent
+	s.Doubt, s.Lacks, s.Descent = nodeops.SnapshotDoubt(c.Doubt), c.To.Second, c.Descent
 	s.Lacks.Changes = c.To.CountMissing()
 	return s
 }

@@ -23,7 +23,7 @@ import (
 
 // Served is what the cluster serves now, as a copy: by the member that has the most of it.
 func (f Facts) Served() (Copy, bool) {
-	var best NodeFacts
+	var best nodeops.NodeFacts
 	for _, n := range f.Nodes {
 		if n.Endpoint.Answers && (best.Node == "" || n.Endpoint.Revision > best.Endpoint.Revision) {
 			best = n

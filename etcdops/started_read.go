@@ -17,7 +17,7 @@ import (
 
 // fillElsewhere adds the settings that do not stand in the env file. It reports whether etcd is in a
 // container, and whether its unit drives that as it would etcd itself.
-func (o probeOutput) fillElsewhere(n *NodeFacts) (contained, driven bool) {
+func (o probeOutput) fillElsewhere(n *nodeops.NodeFacts) (contained, driven bool) {
 	files := o.files()
 	l, contained, known := o.launched(n, files)
 	o.fillLaunched(n, l, files, contained, known)
@@ -25,7 +25,7 @@ func (o probeOutput) fillElsewhere(n *NodeFacts) (contained, driven bool) {
 }
 
 // fillLaunched takes the settings from how etcd is started.
-func (o probeOutput) fillLaunched(n *NodeFacts, l etcdconf.Launch, files map[string][]byte, contained, known bool) {
+func (o probeOutput) fillLaunched(n *nodeops.NodeFacts, l etcdconf.Launch, files map[string][]byte, contained, known bool) {
 	if contained && !known {
 		n.Env.Values, n.Env.From = nil, nil
 		n.Env.Error = "cannot parse the command that starts etcd in its container"
@@ -59,7 +59,7 @@ func (o probeOutput) fillLaunched(n *NodeFacts, l etcdconf.Launch, files map[str
 }
 
 // fillConfigured takes the settings from etcd's configuration file, beside which nothing else counts.
-func (o probeOutput) fillConfigured(n *NodeFacts, s etcdconf.Invocation, name string) {
+func (o probeOutput) fillConfigured(n *nodeops.NodeFacts, s etcdconf.Invocation, name string) {
 	n.Env.Values = etcdconf.KeepPrefixed(n.Env.Values, "ETCDCTL_")
 	if etcdconf.IsUnknown(name) {
 		n.Env.Error = etcdconf.ConfigFileVariable + " is only set when etcd starts"
@@ -104,7 +104,7 @@ func (o probeOutput) files() map[string][]byte {
 
 // launched finds the command that starts etcd. Where none is found, known is false, and what is given
 // back has only variables.
-func (o probeOutput) launched(n *NodeFacts, files map[string][]byte) (l etcdconf.Launch, contained, known bool) {
+func (o probeOutput) launched(n *nodeops.NodeFacts, files map[string][]byte) (l etcdconf.Launch, contained, known bool) {
 	l = o.unitGives(n, files)
 	commands := [][]string{n.Service.Args}
 	for _, before := range etcdconf.ParseExecCommands(o.find("unit"), "ExecStartPre") { // a container may be made there, and only watched then
@@ -141,7 +141,7 @@ func (o probeOutput) launched(n *NodeFacts, files map[string][]byte) (l etcdconf
 
 // unitGives are the variables that the unit gives to what it starts. Of several env files later ones win,
 // and all beat Environment=.
-func (o probeOutput) unitGives(n *NodeFacts, files map[string][]byte) etcdconf.Launch {
+func (o probeOutput) unitGives(n *nodeops.NodeFacts, files map[string][]byte) etcdconf.Launch {
 	l := etcdconf.Launch{Vars: map[string]string{}, Hostname: n.Host.Hostname}
 	for _, word := range etcdconf.SplitQuoted(script.Answer(o.find("unit"))["Environment"]) {
 		if name, value, ok := strings.Cut(word, "="); ok {
@@ -161,7 +161,7 @@ func (o probeOutput) unitGives(n *NodeFacts, files map[string][]byte) etcdconf.L
 		}
 	}
 	for _, name := range reads {
-		values, err := ParseEnv(files[name])
+		values, err := etcdconf.ParseEnv(files[name])
 		if err != nil {
 			continue // systemd takes nothing of it
 		}
@@ -206,7 +206,7 @@ func (o probeOutput) others(files map[string][]byte) (l etcdconf.Launch, contain
 
 // runs is the etcd that runs on the node, with its variables where they were asked for. Beside the one
 // of Kubernetes itself there may be another one for its events.
-func (o probeOutput) runs(root string, inContainers bool) (found ProcessFacts, vars map[string]string, ok bool) {
+func (o probeOutput) runs(root string, inContainers bool) (found nodeops.ProcessFacts, vars map[string]string, ok bool) {
 	all := map[int]map[string]string{}
 	pid := 0
 	for line := range strings.Lines(string(o.find("running.env"))) {
@@ -220,7 +220,7 @@ func (o probeOutput) runs(root string, inContainers bool) (found ProcessFacts, v
 			all[pid][name] = value
 		}
 	}
-	var running []ProcessFacts
+	var running []nodeops.ProcessFacts
 	for _, p := range ownProcesses(parseProcesses(o.find("running")), root) {
 		events := strings.Contains(all[p.PID]["ETCD_NAME"]+strings.Join(p.Argv, " "), "events")
 		if (inContainers || !p.Container) && !events && etcdconf.TrimToEtcdCommand(p.Argv) != nil {

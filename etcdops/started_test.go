@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
@@ -39,7 +40,7 @@ func TestSettingsElsewhere(t *testing.T) {
 		if c.running != "" {
 			o.parts = append(o.parts, part{"running", []byte("process=1 S\nargs=" + c.running + "\n")})
 		}
-		n := NodeFacts{Service: ServiceFacts{State: ServiceStopped, Args: strings.Fields(c.command)}, Env: EnvFacts{Path: "/e"}}
+		n := nodeops.NodeFacts{Service: nodeops.ServiceFacts{State: nodeops.ServiceStopped, Args: strings.Fields(c.command)}, Env: etcdconf.EnvFacts{Path: "/e"}}
 		o.parts = append(o.parts, part{"env", []byte("path=/e\nreads=/e\n")}, part{"env.text", []byte("hex\n" + hex.EncodeToString([]byte(c.file)))})
 		l, _, _ := o.launched(&n, o.files())
 		values, from, err := etcdconf.NewInvocation(l).ResolveSettings([]byte(c.config))

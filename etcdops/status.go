@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -21,7 +22,7 @@ func (c *Collector) Status(ctx context.Context, prev Facts) (Facts, error) {
 	f.CollectedAt, f.HashRevision, f.LoginTook = began, 0, 0
 	f.Nodes = slices.Clone(prev.Nodes)
 	answers := make([]answer, len(f.Nodes))
-	errs := remote.Each(f.Nodes, func(i int, n NodeFacts) error {
+	errs := remote.Each(f.Nodes, func(i int, n nodeops.NodeFacts) error {
 		f.Nodes[i], answers[i] = c.statusNode(ctx, n, began.Sub(prev.CollectedAt))
 		return nil
 	})
@@ -32,15 +33,15 @@ func (c *Collector) Status(ctx context.Context, prev Facts) (Facts, error) {
 }
 
 // statusNode refreshes the service and the endpoint of a node.
-func (c *Collector) statusNode(ctx context.Context, n NodeFacts, elapsed time.Duration) (NodeFacts, answer) {
+func (c *Collector) statusNode(ctx context.Context, n nodeops.NodeFacts, elapsed time.Duration) (nodeops.NodeFacts, answer) {
 	s, ok := c.clients.state(n.Node)
 	if !ok {
 		// Never probed: whoever wants to know more must Collect.
-		n.Endpoint = EndpointFacts{Error: n.Error}
+		n.Endpoint = nodeops.EndpointFacts{Error: n.Error}
 		return n, answer{}
 	}
 	var a answer
-	before, service, err := n, ServiceFacts{}, error(nil)
+	before, service, err := n, nodeops.ServiceFacts{}, error(nil)
 	remote.Each([]func(){
 		func() { service, err = c.access.showService(ctx, before, s.limit) },
 		func() { a = c.clients.askNode(ctx, &n, s) },
@@ -52,7 +53,7 @@ func (c *Collector) statusNode(ctx context.Context, n NodeFacts, elapsed time.Du
 	}
 	n.Reachable, n.ErrorKind, n.Error = true, "", ""
 	if err != nil {
-		n.Service = ServiceFacts{Name: n.Service.Name, SinceSeconds: -1}
+		n.Service = nodeops.ServiceFacts{Name: n.Service.Name, SinceSeconds: -1}
 		n.Reachable, n.ErrorKind, n.Error = false, remote.FailureOf(err), remote.Clean(err.Error())
 	}
 	return n, a
@@ -60,7 +61,7 @@ func (c *Collector) statusNode(ctx context.Context, n NodeFacts, elapsed time.Du
 
 // sinceThen tells how long a service has been in its state, in seconds, from what
 // was known an elapsed time ago; -1 where nothing was.
-func sinceThen(before, now ServiceFacts, elapsed time.Duration) int64 {
+func sinceThen(before, now nodeops.ServiceFacts, elapsed time.Duration) int64 {
 	same := before.State == now.State && before.Sub == now.Sub && before.MainPID == now.MainPID &&
 		before.Restarts == now.Restarts
 	switch {
@@ -72,24 +73,24 @@ func sinceThen(before, now ServiceFacts, elapsed time.Duration) int64 {
 	return before.SinceSeconds + int64(elapsed/time.Second)
 }
 
-func (a *nodeAccess) showService(ctx context.Context, n NodeFacts, limit time.Duration) (ServiceFacts, error) {
+func (a *nodeAccess) showService(ctx context.Context, n nodeops.NodeFacts, limit time.Duration) (nodeops.ServiceFacts, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	conn, err := a.conns.Conn(ctx, n.Node)
 	if err != nil {
-		return ServiceFacts{}, err
+		return nodeops.ServiceFacts{}, err
 	}
 	h := a.host(n)
 	cmd := h.Service().Show()
 	cmd.Quiet = true
 	res, err := conn.Run(ctx, cmd, remote.Streams{})
 	if err != nil {
-		return ServiceFacts{}, err
+		return nodeops.ServiceFacts{}, err
 	}
 	if res.Exit != 0 {
 		// A service that cannot be asked for is a fact about it, not a node
 		// that cannot be reached.
-		return ServiceFacts{Name: n.Service.Name, SinceSeconds: -1}, nil
+		return nodeops.ServiceFacts{Name: n.Service.Name, SinceSeconds: -1}, nil
 	}
 	s := h.Service().Read(res.Stdout)
 	s.Name = cmp.Or(s.Name, n.Service.Name)
@@ -103,7 +104,7 @@ var ErrCompacted = errors.New("the revision is compacted")
 // CountKeys counts all keys through the endpoint of a node, confirmed by
 // quorum, as they were at a revision (0: now); no key and no value travels. It
 // needs a Collect before it. ErrCompacted when the revision is.
-func (c *Collector) CountKeys(ctx context.Context, n NodeFacts, revision int64) (int64, error) {
+func (c *Collector) CountKeys(ctx context.Context, n nodeops.NodeFacts, revision int64) (int64, error) {
 	e, err := c.clients.endpointOf(n)
 	if err != nil {
 		return 0, fmt.Errorf("counting keys: %w", err)

@@ -80,14 +80,14 @@ func (n toolNode) ran(t *testing.T) []string {
 }
 
 // look runs the probe there.
-func (n toolNode) look(t *testing.T, shell []string) NodeFacts {
+func (n toolNode) look(t *testing.T, shell []string) nodeops.NodeFacts {
 	t.Helper()
-	cfg := Config{EnvFile: "/etc/etcd.env", BinDir: "/opt/etcd"}
+	cfg := nodeops.Config{EnvFile: "/etc/etcd.env", BinDir: "/opt/etcd"}
 	out, errOut, status := runScript(shell, "", "probe.sh", probeCommand(cfg, remote.Node{Root: n.dir}, "MARK", nil, "").Argv[4:]...)
 	if status != 0 {
 		t.Fatalf("%v: status %d, %s", shell, status, errOut)
 	}
-	facts := NodeFacts{Node: "n", Reachable: true, Root: n.dir}
+	facts := nodeops.NodeFacts{Node: "n", Reachable: true, Root: n.dir}
 	o := probeOutput{parts: splitProbe([]byte(out), "MARK"), sent: time.Now(), first: time.Now(), complete: true}
 	o.fill(&facts, cfg)
 	return facts
@@ -128,10 +128,10 @@ func TestToolsAreRootsAlone(t *testing.T) {
 				}
 				_, err := facts.Versions.SnapshotTool()
 				var said msg.Error
-				if !errors.Is(err, ErrToolMissing) || !errors.As(err, &said) {
+				if !errors.Is(err, nodeops.ErrToolMissing) || !errors.As(err, &said) {
 					t.Fatalf("%v: %v with %+v", shell, err, facts.Versions)
 				}
-				if tool, err := (Host{Config: Config{BinDir: "/opt/etcd"}, Facts: facts}).Tool("etcdutl"); err == nil {
+				if tool, err := (nodeops.Host{Config: nodeops.Config{BinDir: "/opt/etcd"}, Facts: facts}).Tool("etcdutl"); err == nil {
 					t.Errorf("%v: later %s would be run", shell, tool)
 				}
 				mend, _ := said.Msg.Args["command"].(string)
@@ -195,7 +195,7 @@ func TestToolOutsideOfAnyOrder(t *testing.T) {
 		"refused=something|a|/opt/etcd/": "tool.refused.unknown",
 	} {
 		var said msg.Error
-		err := nodeops.CheckRefused(ToolVersions{Refused: parseToolDoubts("etcdctl", []byte(line+"\n"))}, "etcdctl")
+		err := nodeops.CheckRefused(nodeops.ToolVersions{Refused: parseToolDoubts("etcdctl", []byte(line+"\n"))}, "etcdctl")
 		if !errors.As(err, &said) || said.Msg.ID != want {
 			t.Errorf("%s: %v, want %s", line, err, want)
 		}

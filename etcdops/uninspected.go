@@ -47,7 +47,7 @@ type Namespace struct {
 
 // NoteUninspected sets NodeFacts.Uninspected for every node for which there is no agent, or where the last
 // attempt to read database files failed. ours is novatui itself. It does not contact the nodes.
-func (p *NodePrograms) NoteUninspected(f Facts, ours ProgramFacts) Facts {
+func (p *NodePrograms) NoteUninspected(f Facts, ours nodeops.ProgramFacts) Facts {
 	f.Nodes = slices.Clone(f.Nodes)
 	for i := range f.Nodes {
 		n := &f.Nodes[i]
@@ -69,8 +69,8 @@ func (p *NodePrograms) NoteUninspected(f Facts, ours ProgramFacts) Facts {
 	return f
 }
 
-func (p *NodePrograms) checkAgent(n NodeFacts, ours ProgramFacts) error {
-	source, arch, ok := nodeops.FindAgentSource(Host{Facts: n}, p.own)
+func (p *NodePrograms) checkAgent(n nodeops.NodeFacts, ours nodeops.ProgramFacts) error {
+	source, arch, ok := nodeops.FindAgentSource(nodeops.Host{Facts: n}, p.own)
 	if !ok {
 		return nodeops.CheckArch(ours, n.Host)
 	}
@@ -82,7 +82,7 @@ func (p *NodePrograms) checkAgent(n NodeFacts, ours ProgramFacts) error {
 
 func explainUninspected(err error) msg.Msg {
 	switch {
-	case errors.Is(err, ErrNoProgram):
+	case errors.Is(err, nodeops.ErrNoProgram):
 		return nodeops.ExplainError(err)
 	case errors.Is(err, context.DeadlineExceeded):
 		return msg.M("uninspected.why.timeout")
@@ -91,7 +91,7 @@ func explainUninspected(err error) msg.Msg {
 }
 
 // recordRead keeps the outcome of a search for copies, or the failure of a comparison that follows it.
-func (n *nodeProgram) recordRead(do OnNode, err error) {
+func (n *nodeProgram) recordRead(do nodeops.OnNode, err error) {
 	if len(do.Args) == 0 || errors.Is(err, context.Canceled) || do.Args[0] != "copies" && (do.Args[0] != "index" || err == nil) {
 		return
 	}
@@ -107,7 +107,7 @@ func (n *nodeProgram) lastReadError() error {
 }
 
 // ReadNamespaces lists the namespaces that the member on a node serves, by name. It uses the etcd client alone.
-func (c *Collector) ReadNamespaces(ctx context.Context, n NodeFacts) ([]Namespace, error) {
+func (c *Collector) ReadNamespaces(ctx context.Context, n nodeops.NodeFacts) ([]Namespace, error) {
 	e, err := c.clients.endpointOf(n)
 	if err != nil {
 		return nil, err

@@ -9,15 +9,16 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 // changesOnlyThese: a member that joins, or that is restored, is told so where the value in force stands, and
 // of the host's other settings none changes. What a unit says is overruled by a drop-in; then, and where etcd
 // has a configuration file, a restore writes nothing. n is what was seen of the host, whose files lie in root.
-func changesOnlyThese(t *testing.T, way hostWay, root string, n NodeFacts) {
+func changesOnlyThese(t *testing.T, way hostWay, root string, n nodeops.NodeFacts) {
 	t.Helper()
 	unit, where := way.Instances[0].Unit, way.Instances[0].Settings["initial_cluster"]
-	h := Host{Facts: n, Config: Config{Unit: unit}}
+	h := nodeops.Host{Facts: n, Config: nodeops.Config{Unit: unit}}
 	const cluster = "x=https://10.9.9.9:2380"
 	joining := n.Env.Joining(cluster)
 	if way.Kind != "static-pod" && (where.From == "flag" || where.From == "environment") {
@@ -40,7 +41,7 @@ func changesOnlyThese(t *testing.T, way hostWay, root string, n NodeFacts) {
 	before := n.Env.Values
 	told := []map[string]string{joining}
 	if !n.Env.StartsElsewhere() {
-		told = append(told, Founding(cluster, "fresh"))
+		told = append(told, etcdconf.Founding(cluster, "fresh"))
 	}
 	for i, values := range told {
 		set, err := h.Settings().Set(values, fmt.Sprint("tag", i))

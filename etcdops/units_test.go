@@ -16,6 +16,7 @@ import (
 	yaml "go.yaml.in/yaml/v3"
 
 	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 )
@@ -43,11 +44,11 @@ type wantSetting struct {
 }
 
 // wayPlatforms are what an expect.yaml means by its kind, and those of hosts that are of no such kind.
-var wayPlatforms = map[string]Platform{
-	"systemd": PlatformSystemd, "static-pod": PlatformKubeadm, "systemd-container": PlatformContainer, "container": PlatformContainer,
-	"k3s": PlatformK3s, "rke2": PlatformRKE2, "k0s": PlatformK0s, "openshift-4": PlatformOpenShift,
-	"kops": PlatformContainer, "openshift-3.11": PlatformContainer, // neither has a name of its own
-	"kubespray-docker": PlatformSystemd, "typhoon-podman": PlatformSystemd, // their units drive the container as they would etcd
+var wayPlatforms = map[string]nodeops.Platform{
+	"systemd": nodeops.PlatformSystemd, "static-pod": nodeops.PlatformKubeadm, "systemd-container": nodeops.PlatformContainer, "container": nodeops.PlatformContainer,
+	"k3s": nodeops.PlatformK3s, "rke2": nodeops.PlatformRKE2, "k0s": nodeops.PlatformK0s, "openshift-4": nodeops.PlatformOpenShift,
+	"kops": nodeops.PlatformContainer, "openshift-3.11": nodeops.PlatformContainer, // neither has a name of its own
+	"kubespray-docker": nodeops.PlatformSystemd, "typhoon-podman": nodeops.PlatformSystemd, // their units drive the container as they would etcd
 }
 
 // settingNames are the names in expect.yaml that are not those of the flag.
@@ -134,7 +135,7 @@ func TestUnitsMasked(t *testing.T) {
 }
 
 // compareSettings says what was read otherwise than it should be.
-func compareSettings(n NodeFacts, settings map[string]wantSetting) (wrong []string) {
+func compareSettings(n nodeops.NodeFacts, settings map[string]wantSetting) (wrong []string) {
 	for _, key := range slices.Sorted(maps.Keys(settings)) {
 		want, name := settings[key], etcdconf.FlagToVariable(key)
 		if flag := settingNames[key]; flag != "" {
@@ -229,10 +230,10 @@ func hostTree(t *testing.T, from, hostname string) string {
 var proc = regexp.MustCompile(`^commands/proc-(\d+)-(cmdline|environ)\.txt$`)
 
 // lookAtHost is what the program finds on such a host. Nobody is asked but the tools here.
-func lookAtHost(t *testing.T, root, unit string) NodeFacts {
+func lookAtHost(t *testing.T, root, unit string) nodeops.NodeFacts {
 	t.Helper()
 	conn, cfg := connectToHost(t, root, unit)
-	n := NodeFacts{Node: conn.node.Name, Root: root}
+	n := nodeops.NodeFacts{Node: conn.node.Name, Root: root}
 	if _, _, err := NewCollector(cfg, []remote.Node{conn.node}, oneConn{conn}).look(t.Context(), conn, &n); err != nil {
 		t.Fatal(err)
 	}
@@ -240,9 +241,9 @@ func lookAtHost(t *testing.T, root, unit string) NodeFacts {
 }
 
 // connectToHost returns a connection on which systemctl and ps report what the host's files say.
-func connectToHost(t *testing.T, root, unit string) (*localConn, Config) {
+func connectToHost(t *testing.T, root, unit string) (*localConn, nodeops.Config) {
 	t.Helper()
-	cfg := Config{Unit: unit, EnvFile: "/etc/etcd.env", BinDir: "/opt/etcd"}
+	cfg := nodeops.Config{Unit: unit, EnvFile: "/etc/etcd.env", BinDir: "/opt/etcd"}
 	enabled, err := filepath.Glob(root + "/etc/systemd/system/*.wants/*")
 	if err != nil {
 		t.Fatal(err)
@@ -251,7 +252,7 @@ func connectToHost(t *testing.T, root, unit string) (*localConn, Config) {
 		units, _ := filepath.Glob(root + pattern)
 		enabled = append(enabled, units...)
 	}
-	for _, name := range append(enabled, Host{Config: cfg}.Unit()) {
+	for _, name := range append(enabled, nodeops.Host{Config: cfg}.Unit()) {
 		shown, err := lab.ShowUnit(root, filepath.Base(name))
 		if err != nil {
 			t.Fatal(err)

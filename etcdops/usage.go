@@ -2,7 +2,7 @@ package etcdops
 
 import (
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
@@ -19,7 +19,7 @@ type UsageFacts struct {
 	LiveBytes    int64 `json:"live_bytes"`
 	HistoryBytes int64 `json:"old_revisions_bytes"`
 	FreeBytes    int64 `json:"free_bytes"`
-	objects.Usage
+	kubeobject.Usage
 	// Error says why the database file could not be read. Live data and old revisions are unknown then.
 	Error string `json:"error,omitempty"`
 }
@@ -45,27 +45,27 @@ func (u UsageFacts) Lines() []msg.Msg {
 	if u.Node == "" {
 		return nil
 	}
-	lines := []msg.Msg{msg.M("quota.db.head", "node", u.Node, "size", SizeText(u.SizeBytes), "quota", SizeText(u.QuotaBytes))}
+	lines := []msg.Msg{msg.M("quota.db.head", "node", u.Node, "size", nodeops.SizeText(u.SizeBytes), "quota", nodeops.SizeText(u.QuotaBytes))}
 	if u.Error != "" {
-		return append(lines, msg.M("quota.db.unread", "free", SizeText(u.FreeBytes), "error", u.Error))
+		return append(lines, msg.M("quota.db.unread", "free", nodeops.SizeText(u.FreeBytes), "error", u.Error))
 	}
-	lines = append(lines, msg.M("quota.db.parts", "live", SizeText(u.LiveBytes), "history", SizeText(u.HistoryBytes), "free", SizeText(u.FreeBytes)))
+	lines = append(lines, msg.M("quota.db.parts", "live", nodeops.SizeText(u.LiveBytes), "history", nodeops.SizeText(u.HistoryBytes), "free", nodeops.SizeText(u.FreeBytes)))
 	// What takes less than a hundredth would only hide the rest.
 	matters := func(bytes int64) bool { return bytes*100 >= u.SizeBytes }
 	for _, list := range []struct {
 		id     string
-		shares []objects.Share
+		shares []kubeobject.Share
 	}{{"quota.db.kind", u.Kinds}, {"quota.db.namespace", u.Namespaces}, {"quota.db.writer", u.Writers}} {
 		for i, s := range list.shares {
 			if i < shownShares && matters(s.Bytes+s.HistoryBytes) {
-				share := msg.M("quota.db.share", "n", s.Objects, "size", SizeText(s.Bytes),
-					"churns", matters(s.HistoryBytes), "history", SizeText(s.HistoryBytes))
+				share := msg.M("quota.db.share", "n", s.Objects, "size", nodeops.SizeText(s.Bytes),
+					"churns", matters(s.HistoryBytes), "history", nodeops.SizeText(s.HistoryBytes))
 				lines = append(lines, msg.M(list.id, "name", s.Name, "share", share))
 			}
 		}
 	}
 	for _, w := range u.Largest[:min(len(u.Largest), shownShares)] {
-		lines = append(lines, msg.M("quota.db.largest", "name", w.String(), "size", SizeText(w.Bytes)))
+		lines = append(lines, msg.M("quota.db.largest", "name", w.String(), "size", nodeops.SizeText(w.Bytes)))
 	}
 	return lines
 }

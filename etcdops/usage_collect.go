@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops/agent/protocol"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
@@ -34,7 +34,7 @@ type usageMeter struct {
 
 // fill measures the fullest database if the quota is reached or near.
 func (m *usageMeter) fill(ctx context.Context, f *Facts) {
-	var n NodeFacts
+	var n nodeops.NodeFacts
 	alarm := len(f.OutOfSpace()) > 0
 	for _, other := range f.Nodes {
 		if other.Reachable && other.Endpoint.Answers && other.QuotaPercent() > n.QuotaPercent() {
@@ -58,7 +58,7 @@ func (m *usageMeter) fill(ctx context.Context, f *Facts) {
 	f.Usage = kept.usage
 }
 
-func (a *nodeAccess) measureUsage(ctx context.Context, n NodeFacts) UsageFacts {
+func (a *nodeAccess) measureUsage(ctx context.Context, n nodeops.NodeFacts) UsageFacts {
 	e := n.Endpoint
 	u := UsageFacts{Node: n.Node, QuotaBytes: n.Quota(), SizeBytes: e.DBSize, FreeBytes: e.FreeInside()}
 	request := &protocol.Usage{File: path.Join(n.Data.Actual(), "member/snap/db"), Registry: n.Platform.Traits().Registry}
@@ -79,13 +79,13 @@ func (a *nodeAccess) measureUsage(ctx context.Context, n NodeFacts) UsageFacts {
 }
 
 // cleanUsage makes the names safe to show: any user of the cluster may have chosen them.
-func cleanUsage(u objects.Usage) objects.Usage {
+func cleanUsage(u kubeobject.Usage) kubeobject.Usage {
 	clean := func(names ...*string) {
 		for _, name := range names {
 			*name = nodeops.TruncateLine(remote.OneLine(*name))
 		}
 	}
-	for _, shares := range [][]objects.Share{u.Kinds, u.Namespaces, u.Writers} {
+	for _, shares := range [][]kubeobject.Share{u.Kinds, u.Namespaces, u.Writers} {
 		for i := range shares {
 			clean(&shares[i].Name)
 		}

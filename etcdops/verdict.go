@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/controlplane/action"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // ClusterState is the state of the whole (the JSON contract's "state").
@@ -117,12 +118,12 @@ func (c Cause) IsRoot() bool { return c.ExplainedBy == CauseRef{} }
 
 // MemberVerdict is one member, judged.
 type MemberVerdict struct {
-	Member  Member      `json:"member"`
-	Node    string      `json:"node"`
-	State   MemberState `json:"state"`
-	Healthy bool        `json:"healthy"`
-	Leader  bool        `json:"leader"`
-	Why     msg.Msg     `json:"why"`
+	Member  nodeops.Member      `json:"member"`
+	Node    string              `json:"node"`
+	State   nodeops.MemberState `json:"state"`
+	Healthy bool                `json:"healthy"`
+	Leader  bool                `json:"leader"`
+	Why     msg.Msg             `json:"why"`
 	// Sound says that its data are believed to be whole: never on silence
 	// alone. SoundKnown is false where nothing is known.
 	Sound      bool `json:"sound"`
@@ -138,9 +139,9 @@ type MemberVerdict struct {
 
 // Recommendation is what to do now.
 type Recommendation struct {
-	Procedure Procedure `json:"procedure"`
-	Nodes     []string  `json:"nodes"`
-	Why       msg.Msg   `json:"why"`
+	Procedure nodeops.Procedure `json:"procedure"`
+	Nodes     []string          `json:"nodes"`
+	Why       msg.Msg           `json:"why"`
 	// Snapshot is what to restore from, as NODE:PATH.
 	Snapshot string `json:"snapshot,omitempty"`
 	// Recovery is how the restore gets back what no snapshot has.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -54,12 +54,12 @@ func TestEveryMessageExists(t *testing.T) {
 		t.Errorf("only %d ids were found in the code", found)
 	}
 	var ids []string
-	for _, s := range []etcdops.MemberState{etcdops.StateHealthy, etcdops.StateLearner, etcdops.StateUnstarted, etcdops.StateStarting, etcdops.StateFailed,
-		etcdops.StateStopped, etcdops.StateNotAnswering, etcdops.StateNoQuorum, etcdops.StateRemoved, etcdops.StateUnreachable, etcdops.StateNoAccess, etcdops.StateWrongCluster,
-		etcdops.StateInconsistent, etcdops.StateNoEtcd, etcdops.StateUnknown} {
+	for _, s := range []nodeops.MemberState{nodeops.StateHealthy, nodeops.StateLearner, nodeops.StateUnstarted, nodeops.StateStarting, nodeops.StateFailed,
+		nodeops.StateStopped, nodeops.StateNotAnswering, nodeops.StateNoQuorum, nodeops.StateRemoved, nodeops.StateUnreachable, nodeops.StateNoAccess, nodeops.StateWrongCluster,
+		nodeops.StateInconsistent, nodeops.StateNoEtcd, nodeops.StateUnknown} {
 		ids = append(ids, "ui.state."+string(s))
 	}
-	procedures := []string{"", string(etcdops.ProcedureNone), string(etcdops.ProcedureFixCause)}
+	procedures := []string{"", string(nodeops.ProcedureNone), string(nodeops.ProcedureFixCause)}
 	for _, s := range append(procedures, workflows.Plannable()...) {
 		ids = append(ids, "ui.procedure."+s)
 		if s != "" {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/screens"
 )
 
@@ -121,7 +122,7 @@ func TestSpaceLeadsToADefragmentation(t *testing.T) {
 	d.pass(6 * time.Minute)
 	d.shows("Growth: none seen")
 	d.press("D").shows("PLAN")
-	if len(d.f.planned) != 1 || d.f.planned[0].Procedure != etcdops.ProcedureDefrag {
+	if len(d.f.planned) != 1 || d.f.planned[0].Procedure != nodeops.ProcedureDefrag {
 		t.Errorf("planned %+v", d.f.planned)
 	}
 	d.press("esc").shows("By namespace")
@@ -186,7 +187,7 @@ func TestStoppedAPIServerIsCounted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	facts.Nodes[1].Readyz = etcdops.ReadyzFacts{}
+	facts.Nodes[1].Readyz = nodeops.ReadyzFacts{}
 	verdict.Kubernetes.Nodes = []etcdops.KubernetesNode{{Node: "master-2", Layers: map[etcdops.Layer]etcdops.Claim{etcdops.LayerAPIServer: etcdops.ClaimFailing}}}
 	d.update(screens.FactsCollected{Facts: facts, Verdict: verdict, Assessed: assessed})
 	d.shows("API ready on 2 of 3")

@@ -14,8 +14,9 @@ import (
 	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
 	"github.com/novatui/novatui/etcdops/monitor"
-	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 const manualBackup = "/var/lib/rancher/k3s/server/db/etcd.novatui-1103"
@@ -39,7 +40,7 @@ func openManual(t *testing.T, lang string) (*driver, *manualFake) {
 	f := &manualFake{fake: d.f, d: d, cluster: d.f.facts()}
 	for i := range f.cluster.Nodes {
 		n := &f.cluster.Nodes[i]
-		n.Platform, n.Distro = etcdops.PlatformK3s, distro.Facts{Unit: "k3s.service", Datastore: distro.DatastoreEtcd}
+		n.Platform, n.Distro = nodeops.PlatformK3s, distro.Facts{Unit: "k3s.service", Datastore: distro.DatastoreEtcd}
 	}
 	return d.begin(newModel(f, look{lang: lang, colour: true}, d.world()), 120, 40).toDiagnose(), f
 }
@@ -53,14 +54,14 @@ func (f *manualFake) Collect(ctx context.Context) (etcdops.Facts, etcdops.Verdic
 	return f.cluster, v, assessed, err
 }
 
-func (f *manualFake) findSnapshot() etcdops.Snapshot {
-	s := etcdops.Snapshot{Node: "master-1", Path: "/var/lib/rancher/k3s/server/db/snapshots/etcd-snapshot-master-1-1793703600", Hash: etcdops.HashOK}
+func (f *manualFake) findSnapshot() nodeops.Snapshot {
+	s := nodeops.Snapshot{Node: "master-1", Path: "/var/lib/rancher/k3s/server/db/snapshots/etcd-snapshot-master-1-1793703600", Hash: nodeops.HashOK}
 	s.Modified, s.Revision = epoch.Add(-3*time.Hour), 300000
 	return s
 }
 
-func (f *manualFake) Snapshots(context.Context) ([]etcdops.Snapshot, error) {
-	return []etcdops.Snapshot{f.findSnapshot()}, nil
+func (f *manualFake) Snapshots(context.Context) ([]nodeops.Snapshot, error) {
+	return []nodeops.Snapshot{f.findSnapshot()}, nil
 }
 
 func (f *manualFake) Plan(ctx context.Context, r backend.PlanRequest) (engine.Plan, error) {
@@ -79,7 +80,7 @@ func (f *manualFake) PlanAgain(_ context.Context, _ engine.Plan, overrides map[s
 		p.Guards = append(p.Guards, block)
 	}
 	var err, bookErr error
-	p.Basis, err = json.Marshal(workflows.Stored{Facts: f.cluster, Verdict: f.judgeNow(), Snapshots: []etcdops.Snapshot{f.findSnapshot()}})
+	p.Basis, err = json.Marshal(planning.Stored{Facts: f.cluster, Verdict: f.judgeNow(), Snapshots: []nodeops.Snapshot{f.findSnapshot()}})
 	if len(p.Blocked()) == 0 {
 		p.Runbook, bookErr = json.Marshal(f.writeBook())
 	}
@@ -143,7 +144,7 @@ func (f *manualFake) judgeNow() etcdops.Verdict {
 }
 
 // change edits the nodes with the given numbers, and reports a probe that the wizard has yet to show.
-func (f *manualFake) change(edit func(n *etcdops.NodeFacts), numbers ...int) {
+func (f *manualFake) change(edit func(n *nodeops.NodeFacts), numbers ...int) {
 	f.cluster.Nodes, f.cluster.CollectedAt = slices.Clone(f.cluster.Nodes), f.now()
 	for _, number := range numbers {
 		edit(&f.cluster.Nodes[number-1])
@@ -152,29 +153,29 @@ func (f *manualFake) change(edit func(n *etcdops.NodeFacts), numbers ...int) {
 }
 
 // probe is change, and lets the wizard show it.
-func (f *manualFake) probe(edit func(n *etcdops.NodeFacts), numbers ...int) {
+func (f *manualFake) probe(edit func(n *nodeops.NodeFacts), numbers ...int) {
 	f.change(edit, numbers...)
 	f.d.pass(time.Second)
 }
 
-func stopServer(n *etcdops.NodeFacts) {
-	n.Service = etcdops.ServiceFacts{Name: "k3s.service", State: etcdops.ServiceStopped, Active: "inactive", Sub: "dead", Enabled: "disabled"}
-	n.Endpoint, n.Ports = etcdops.EndpointFacts{Asked: true, Error: "connection refused"}, nil
+func stopServer(n *nodeops.NodeFacts) {
+	n.Service = nodeops.ServiceFacts{Name: "k3s.service", State: nodeops.ServiceStopped, Active: "inactive", Sub: "dead", Enabled: "disabled"}
+	n.Endpoint, n.Ports = nodeops.EndpointFacts{Asked: true, Error: "connection refused"}, nil
 }
 
-func renameData(n *etcdops.NodeFacts) { n.Asides = []string{manualBackup} }
+func renameData(n *nodeops.NodeFacts) { n.Asides = []string{manualBackup} }
 
-func loseNode(n *etcdops.NodeFacts) {
-	*n = etcdops.NodeFacts{Node: n.Node, ErrorKind: "unreachable", Error: "i/o timeout"}
+func loseNode(n *nodeops.NodeFacts) {
+	*n = nodeops.NodeFacts{Node: n.Node, ErrorKind: "unreachable", Error: "i/o timeout"}
 }
 
 // serveCluster returns the edit that starts a server in a cluster of the given nodes.
-func serveCluster(nodes ...string) func(*etcdops.NodeFacts) {
-	return func(n *etcdops.NodeFacts) {
-		n.Service = etcdops.ServiceFacts{Name: "k3s.service", State: etcdops.ServiceRunning, Active: "active", Sub: "running", Enabled: "enabled", MainPID: 900}
-		n.Endpoint = etcdops.EndpointFacts{Asked: true, Answers: true, Healthy: true, ClusterID: nodes[0], MemberID: "new-" + n.Node, LeaderID: "new-" + nodes[0], Revision: 300007, DBSize: 98e6}
+func serveCluster(nodes ...string) func(*nodeops.NodeFacts) {
+	return func(n *nodeops.NodeFacts) {
+		n.Service = nodeops.ServiceFacts{Name: "k3s.service", State: nodeops.ServiceRunning, Active: "active", Sub: "running", Enabled: "enabled", MainPID: 900}
+		n.Endpoint = nodeops.EndpointFacts{Asked: true, Answers: true, Healthy: true, ClusterID: nodes[0], MemberID: "new-" + n.Node, LeaderID: "new-" + nodes[0], Revision: 300007, DBSize: 98e6}
 		for _, node := range nodes {
-			n.Endpoint.OwnMembers = append(n.Endpoint.OwnMembers, etcdops.Member{ID: "new-" + node})
+			n.Endpoint.OwnMembers = append(n.Endpoint.OwnMembers, nodeops.Member{ID: "new-" + node})
 		}
 	}
 }
@@ -193,11 +194,11 @@ func (f *manualFake) joinOthers() {
 }
 
 // PollEndpoint agrees with the last probe.
-func (f *manualFake) PollEndpoint(_ context.Context, n etcdops.NodeFacts) etcdops.EndpointFacts {
+func (f *manualFake) PollEndpoint(_ context.Context, n nodeops.NodeFacts) nodeops.EndpointFacts {
 	return n.Endpoint
 }
 
 // PollService agrees with the last probe.
-func (f *manualFake) PollService(_ context.Context, n etcdops.NodeFacts) etcdops.ServiceFacts {
+func (f *manualFake) PollService(_ context.Context, n nodeops.NodeFacts) nodeops.ServiceFacts {
 	return n.Service
 }

@@ -8,24 +8,24 @@ import (
 
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-func (f *fake) Snapshots(context.Context) ([]etcdops.Snapshot, error) {
-	var out []etcdops.Snapshot
+func (f *fake) Snapshots(context.Context) ([]nodeops.Snapshot, error) {
+	var out []nodeops.Snapshot
 	for i, age := range []time.Duration{50 * time.Hour, 26 * time.Hour, 3 * time.Hour} {
 		at := f.now().Add(-age)
-		out = append(out, etcdops.Snapshot{Node: fmt.Sprintf("master-%d", i+1), SizeBytes: int64(38-i) * mib, Modified: at, TakenAt: at, Archive: true,
+		out = append(out, nodeops.Snapshot{Node: fmt.Sprintf("master-%d", i+1), SizeBytes: int64(38-i) * mib, Modified: at, TakenAt: at, Archive: true,
 			NovaVersion: "6.0.1", KubernetesVersion: "1.27.11",
 			Path: "/tmp/etcd_snapshot_nova-v6.0.1_k8s-v1.27.11_" + at.Format("2006-01-02T15-04-05") + ".db.tar.gz"})
 	}
 	if f.planted {
-		out = append(out, etcdops.Snapshot{Node: "master-1", Path: "/tmp/evil.db", SizeBytes: mib, Modified: f.now(),
-			Doubt: etcdops.SnapshotDoubt{Reason: "owner", Who: "nobody"}},
-			etcdops.Snapshot{Node: "master-1", Path: "/tmp/staging.db", SizeBytes: mib, Modified: f.now(), Foreign: true})
+		out = append(out, nodeops.Snapshot{Node: "master-1", Path: "/tmp/evil.db", SizeBytes: mib, Modified: f.now(),
+			Doubt: nodeops.SnapshotDoubt{Reason: "owner", Who: "nobody"}},
+			nodeops.Snapshot{Node: "master-1", Path: "/tmp/staging.db", SizeBytes: mib, Modified: f.now(), Foreign: true})
 	}
 	return out, nil
 }
@@ -48,7 +48,7 @@ func (f *fake) plan(r backend.PlanRequest) engine.Plan {
 	if len(r.Nodes) > 0 {
 		node = r.Nodes[0]
 	}
-	if r.Procedure == etcdops.ProcedureRestart {
+	if r.Procedure == nodeops.ProcedureRestart {
 		p.Title = f.say("Restart etcd2 on "+node, "Перезапустить etcd2 на "+node)
 		p.Kept = f.say("No data is changed.", "Данные не затрагиваются.")
 		p.Stages = []engine.Stage{
@@ -57,7 +57,7 @@ func (f *fake) plan(r backend.PlanRequest) engine.Plan {
 		}
 		return p
 	}
-	if r.Procedure == etcdops.ProcedureRollback {
+	if r.Procedure == nodeops.ProcedureRollback {
 		return f.rollbackPlan(p, r)
 	}
 	p.Title = f.say("Rejoin etcd2 on "+node, "Заменить etcd2 на "+node)
@@ -66,7 +66,7 @@ func (f *fake) plan(r backend.PlanRequest) engine.Plan {
 	p.NoReturnStage = "remove"
 	p.Loss = loseNothing()
 	p.WayBack = msg.M("rejoin.way-back")
-	if r.Procedure == etcdops.ProcedureRestore {
+	if r.Procedure == nodeops.ProcedureRestore {
 		p.NoReturn, p.NoReturnStage, p.NoReturnCosts, p.WayBack = msg.M("restore.no-return"), "start", true, msg.M("restore.way-back")
 		p.Afterwards = msg.M("restore.afterwards")
 		p.Title = f.say("Restore the cluster (3 nodes) from a snapshot", "Восстановить кластер (3 узла) из снапшота")

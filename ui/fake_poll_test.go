@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func busy(f *fake) { f.busy = true }
@@ -21,24 +22,24 @@ func (f *fake) countWrites() float64 {
 	return t
 }
 
-func (f *fake) PollEndpoint(_ context.Context, n etcdops.NodeFacts) etcdops.EndpointFacts {
+func (f *fake) PollEndpoint(_ context.Context, n nodeops.NodeFacts) nodeops.EndpointFacts {
 	now, _ := f.facts().NodeByName(n.Node)
 	now.Endpoint.Hash = ""
 	now.Endpoint.Revision += int64(f.countWrites())
 	return now.Endpoint
 }
 
-func (f *fake) PollService(_ context.Context, n etcdops.NodeFacts) etcdops.ServiceFacts {
+func (f *fake) PollService(_ context.Context, n nodeops.NodeFacts) nodeops.ServiceFacts {
 	now, _ := f.facts().NodeByName(n.Node)
 	return now.Service
 }
 
-func (f *fake) PollReadyz(_ context.Context, n etcdops.NodeFacts) etcdops.ReadyzFacts {
+func (f *fake) PollReadyz(_ context.Context, n nodeops.NodeFacts) nodeops.ReadyzFacts {
 	now, _ := f.facts().NodeByName(n.Node)
 	return now.Readyz
 }
 
-func (f *fake) ReadMetrics(_ context.Context, n etcdops.NodeFacts) ([]byte, error) {
+func (f *fake) ReadMetrics(_ context.Context, n nodeops.NodeFacts) ([]byte, error) {
 	count := math.Floor(f.countWrites())
 	seconds, fast := 0.004*f.now().Sub(epoch).Seconds()*120, count
 	if n.Node == "master-3" && f.busy {
@@ -48,14 +49,14 @@ func (f *fake) ReadMetrics(_ context.Context, n etcdops.NodeFacts) ([]byte, erro
 	return fmt.Appendf(nil, name+`bucket{le="0.016"} %g`+name+"sum %g"+name+"count %g\n", fast, seconds, count), nil
 }
 
-func (f *fake) MeasureUsage(_ context.Context, n etcdops.NodeFacts) etcdops.UsageFacts {
+func (f *fake) MeasureUsage(_ context.Context, n nodeops.NodeFacts) etcdops.UsageFacts {
 	u := etcdops.UsageFacts{
 		Node: n.Node, QuotaBytes: n.Quota(), SizeBytes: 151e6, LiveBytes: 80e6, HistoryBytes: 18e6, FreeBytes: 53e6,
-		Usage: objects.Usage{
-			Kinds:      []objects.Share{{Name: "Event", Bytes: 41e6}, {Name: "Secret", Objects: 80, Bytes: 19e6}, {Name: "Pod", Bytes: 9e6}},
-			Namespaces: []objects.Share{{Name: "shop", Bytes: 60e6}, {Name: "kube-system", Bytes: 11e6}},
-			Writers:    []objects.Share{{Name: "kubelet", Bytes: 40e6}, {Name: "helm", Bytes: 19e6}},
-			Largest:    []objects.Weight{{Object: objects.Object{Kind: "Secret", Namespace: "shop", Name: "chart"}, Bytes: 1e6, Writer: "helm"}},
+		Usage: kubeobject.Usage{
+			Kinds:      []kubeobject.Share{{Name: "Event", Bytes: 41e6}, {Name: "Secret", Objects: 80, Bytes: 19e6}, {Name: "Pod", Bytes: 9e6}},
+			Namespaces: []kubeobject.Share{{Name: "shop", Bytes: 60e6}, {Name: "kube-system", Bytes: 11e6}},
+			Writers:    []kubeobject.Share{{Name: "kubelet", Bytes: 40e6}, {Name: "helm", Bytes: 19e6}},
+			Largest:    []kubeobject.Weight{{Object: kubeobject.Object{Kind: "Secret", Namespace: "shop", Name: "chart"}, Bytes: 1e6, Writer: "helm"}},
 		},
 	}
 	if f.noWriters {
@@ -65,14 +66,14 @@ func (f *fake) MeasureUsage(_ context.Context, n etcdops.NodeFacts) etcdops.Usag
 }
 
 // WatchDeletions returns at once, because the driver runs one command at a time. Without an error the watch counts as open.
-func (f *fake) WatchDeletions(_ context.Context, _ etcdops.NodeFacts, report func([]objects.Object)) error {
+func (f *fake) WatchDeletions(_ context.Context, _ nodeops.NodeFacts, report func([]kubeobject.Object)) error {
 	report(f.deleted)
 	f.deleted = nil
 	return nil
 }
 
-func (f *fake) ListProbedNodes(time.Time) []etcdops.NodeFacts { return f.facts().Nodes[:1] }
+func (f *fake) ListProbedNodes(time.Time) []nodeops.NodeFacts { return f.facts().Nodes[:1] }
 
 func deletions(f *fake) {
-	f.deleted = []objects.Object{{Kind: "Deployment", Namespace: "shop", Name: "web"}, {Kind: "Pod", Namespace: "shop", Name: "web-1"}, {Kind: "Namespace", Name: "shop"}}
+	f.deleted = []kubeobject.Object{{Kind: "Deployment", Namespace: "shop", Name: "web"}, {Kind: "Pod", Namespace: "shop", Name: "web-1"}, {Kind: "Namespace", Name: "shop"}}
 }

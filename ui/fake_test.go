@@ -12,7 +12,8 @@ import (
 	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -28,7 +29,7 @@ var epoch = time.Date(2026, 11, 3, 14, 3, 0, 0, time.UTC)
 
 type fake struct {
 	// deleted is what the next watch reports.
-	deleted    []objects.Object
+	deleted    []kubeobject.Object
 	lang       string
 	scenario   string // healthy, one-down, quorum-lost, unreachable, outside
 	ending     string // of a run: done, failed, unknown
@@ -198,7 +199,7 @@ func (f *fake) ResumeRun(_ context.Context, id string) (backend.Run, engine.Plan
 
 // plan2 is the rejoin plan without taking the lock.
 func (f *fake) plan2() engine.Plan {
-	return f.plan(backend.PlanRequest{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}})
+	return f.plan(backend.PlanRequest{Procedure: nodeops.ProcedureRejoin, Nodes: []string{"master-2"}})
 }
 
 func (f *fake) Report(_ context.Context, run backend.Run) (backend.Report, error) {

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/ui/screens"
 )
@@ -31,15 +32,15 @@ func TestLossColumnTellsTheFixesApart(t *testing.T) {
 	} {
 		d := drive(t, "en", "quorum-lost", 80, 24, nil).toDiagnose()
 		loss := dataloss.Statement{Bounds: dataloss.Bounds{Kind: dataloss.AtMost, After: d.now.Add(-c.age)}, Seen: c.seen}
-		d.showAgain(etcdops.Recommendation{Procedure: etcdops.ProcedureSalvage}, []backend.Assessed{{Procedure: etcdops.ProcedureSalvage, Verdict: backend.Allowed, Loss: loss}})
+		d.showAgain(etcdops.Recommendation{Procedure: nodeops.ProcedureSalvage}, []backend.Assessed{{Procedure: nodeops.ProcedureSalvage, Verdict: backend.Allowed, Loss: loss}})
 		d.shows("› Salvage survivor " + want)
 	}
 }
 
 func TestSalvageIsNotRecommendedBesideAMilderFix(t *testing.T) {
 	d := drive(t, "en", "quorum-lost", 80, 24, nil).toDiagnose()
-	d.showAgain(etcdops.Recommendation{Procedure: etcdops.ProcedureRestart}, []backend.Assessed{
-		{Procedure: etcdops.ProcedureRestart, Verdict: backend.Allowed}, {Procedure: etcdops.ProcedureSalvage, Verdict: backend.Allowed},
+	d.showAgain(etcdops.Recommendation{Procedure: nodeops.ProcedureRestart}, []backend.Assessed{
+		{Procedure: nodeops.ProcedureRestart, Verdict: backend.Allowed}, {Procedure: nodeops.ProcedureSalvage, Verdict: backend.Allowed},
 	})
 	d.showsRow("Salvage survivor", "▲ not recommended")
 }

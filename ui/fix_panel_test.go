@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/screens"
 )
 
@@ -24,7 +25,7 @@ func TestCommandsOfAManualFixCanBePasted(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		verdict.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Why: msg.Raw("Fix the owner.")}
+		verdict.Recommended = etcdops.Recommendation{Procedure: nodeops.ProcedureFixCause, Why: msg.Raw("Fix the owner.")}
 		verdict.Causes[0].Commands = []etcdops.FixCommand{{Node: "master-2", Line: command}}
 		d.update(screens.FactsCollected{Facts: facts, Verdict: verdict, Assessed: assessed})
 		if size.h > 24 {

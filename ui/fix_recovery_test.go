@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/workflows"
@@ -30,7 +31,7 @@ func openRecovery(t *testing.T, recovery etcdops.Recovery, readableWALs int) *dr
 	newest := snapshots[len(snapshots)-1]
 	facts.Copies.List = []etcdops.Copy{{Copy: etcddb.Copy{Node: newest.Node, Path: newest.Path, Kind: etcddb.Snapshot, Applied: 50}}}
 	for i := range readableWALs {
-		facts.Nodes[i].WAL.FirstEntry, facts.Nodes[i].Log = 1, etcdops.LogFacts{ClusterID: "c1", Index: 90}
+		facts.Nodes[i].WAL.FirstEntry, facts.Nodes[i].Log = 1, nodeops.LogFacts{ClusterID: "c1", Index: 90}
 	}
 	verdict.Recommended.Recovery, verdict.Recommended.Snapshot = recovery, newest.Node+":"+newest.Path
 	d.update(screens.FactsCollected{Facts: facts, Verdict: verdict, Assessed: assessed})
@@ -123,7 +124,7 @@ func TestRebuildIsListedWithAndWithoutTheArchive(t *testing.T) {
 	d := drive(t, "en", "quorum-lost", 80, 24, nil).toDiagnose()
 	facts := etcdops.Facts{CollectedAt: d.now, FullBackup: "/backup/prod-0124", FullBackupContinued: true}
 	for _, node := range d.m.s.NodeNames() {
-		facts.Nodes = append(facts.Nodes, etcdops.NodeFacts{Node: node, Reachable: true, Platform: etcdops.PlatformNone, Data: etcdops.DirFacts{Path: "/var/lib/etcd"}})
+		facts.Nodes = append(facts.Nodes, nodeops.NodeFacts{Node: node, Reachable: true, Platform: nodeops.PlatformNone, Data: nodeops.DirFacts{Path: "/var/lib/etcd"}})
 	}
 	verdict, assessed := workflows.Advise(facts, diagnosis.Diagnose(facts), nil)
 	d.update(screens.FactsCollected{Facts: facts, Verdict: verdict, Assessed: assessed})

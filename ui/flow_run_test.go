@@ -8,7 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/app/backend"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/screens"
@@ -208,7 +208,7 @@ func TestRollbackIsOffered(t *testing.T) {
 	d.press("enter")
 	d.pass(time.Second)
 	d.shows("PLAN", "Roll back run 20261103-135500-rejoin-1", "It returns to the state before the run")
-	if r := d.f.planned[len(d.f.planned)-1]; r.Procedure != etcdops.ProcedureRollback || r.Run != "20261103-135500-rejoin-1" || d.f.runs != 0 {
+	if r := d.f.planned[len(d.f.planned)-1]; r.Procedure != nodeops.ProcedureRollback || r.Run != "20261103-135500-rejoin-1" || d.f.runs != 0 {
 		t.Fatalf("planned %+v, %d runs", r, d.f.runs)
 	}
 	d.press("enter")

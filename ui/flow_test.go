@@ -13,7 +13,7 @@ import (
 
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/workflows/engine"
@@ -183,7 +183,7 @@ func TestOverrideIsTyped(t *testing.T) {
 	if len(d.f.approvals) != 1 || d.f.approvals[0].Overrides["restore-while-quorum"] != "restore anyway" || d.f.approvals[0].Confirm != "nova-prod" {
 		t.Fatalf("approvals: %+v", d.f.approvals)
 	}
-	want := backend.PlanRequest{Procedure: etcdops.ProcedureRestore, SnapshotNode: "master-3"}
+	want := backend.PlanRequest{Procedure: nodeops.ProcedureRestore, SnapshotNode: "master-3"}
 	got := d.f.planned[len(d.f.planned)-1]
 	if got.Procedure != want.Procedure || got.SnapshotNode != want.SnapshotNode || !strings.Contains(got.Snapshot, "_k8s-v1.27.11_") {
 		t.Errorf("asked for %+v: the newest snapshot is master-3's", got)

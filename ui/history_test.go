@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -267,7 +268,7 @@ func TestHistoryRollbackOpensTheReview(t *testing.T) {
 	d.press("U").shows("the journal went on")
 	f.planErr = nil
 	d.press("esc", "U").shows("PLAN")
-	if last := f.planned[len(f.planned)-1]; last.Procedure != etcdops.ProcedureRollback || last.Run != f.stored[rowStopped].ID || f.runs > 0 {
+	if last := f.planned[len(f.planned)-1]; last.Procedure != nodeops.ProcedureRollback || last.Run != f.stored[rowStopped].ID || f.runs > 0 {
 		t.Errorf("planned %+v, started %d runs", last, f.runs)
 	}
 	d.press("esc").shows("Runs, 2 of 6")

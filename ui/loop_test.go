@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -68,8 +69,8 @@ func TestCertainCauseForAPersonIsNotWaitedFor(t *testing.T) {
 func TestReportLeavesTasksUntilTheClusterIsRepaired(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, leave())
 	d.f.todo = []backend.Todo{
-		{Text: msg.Raw("Restart the kubelets."), Procedure: etcdops.ProcedurePostRestore},
-		{Text: msg.M("report.todo.procedure", "why", msg.Raw("Restart etcd3.")), Procedure: etcdops.ProcedureRestart},
+		{Text: msg.Raw("Restart the kubelets."), Procedure: nodeops.ProcedurePostRestore},
+		{Text: msg.M("report.todo.procedure", "why", msg.Raw("Restart etcd3.")), Procedure: nodeops.ProcedureRestart},
 	}
 	d.toExecute().pass(15 * time.Second)
 	d.press("enter").shows("enter continue")

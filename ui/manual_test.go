@@ -11,7 +11,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/screens"
 )
@@ -109,7 +109,7 @@ func TestEffectDuringAShellIsKept(t *testing.T) {
 		t.Errorf("the shell is on %q, below:\n%s", s.Node, s.Banner)
 	}
 	f.change(stopServer, 2)
-	f.change(func(n *etcdops.NodeFacts) { *n = f.facts().Nodes[1] }, 2)
+	f.change(func(n *nodeops.NodeFacts) { *n = f.facts().Nodes[1] }, 2)
 	d.pass(time.Second)
 	d.showsRow("› ✓  2 master-2", "observed")
 }
@@ -148,7 +148,7 @@ func TestSecondClusterInterruptsAnyScreen(t *testing.T) {
 	}
 	f.probe(loseNode, 3)
 	d.requireBand("SECOND CLUSTER on master-3")
-	f.probe(func(n *etcdops.NodeFacts) { stopServer(n); n.Reachable = true }, 3)
+	f.probe(func(n *nodeops.NodeFacts) { stopServer(n); n.Reachable = true }, 3)
 	d.hides("SECOND CLUSTER")
 }
 

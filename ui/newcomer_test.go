@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/workflows/engine"
@@ -71,7 +72,7 @@ func TestCoachKnowsWhoIsGone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	assessed = append(assessed, backend.Assessed{Procedure: etcdops.ProcedureRemove, Nodes: []string{"master-3"}, Verdict: backend.Confirm,
+	assessed = append(assessed, backend.Assessed{Procedure: nodeops.ProcedureRemove, Nodes: []string{"master-3"}, Verdict: backend.Confirm,
 		Gone: []string{"master-3"}, Guards: []engine.Finding{{ID: "gone:master-3", Result: engine.Block, Override: "master-3 is gone"}}})
 	d.update(screens.FactsCollected{Facts: facts, Verdict: verdict, Assessed: assessed})
 	d.shows("Use ↑ and ↓ to select: Remove members.")
@@ -102,9 +103,9 @@ func TestFailingIsNotStarting(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	verdict.Members[1].State = etcdops.StateStarting
+	verdict.Members[1].State = nodeops.StateStarting
 	for restarts, want := range map[int]string{0: "master-2 ◌ starting", 14: "master-2 ✗ crash loop"} {
-		facts.Nodes[1].Service.State, facts.Nodes[1].Service.Restarts = etcdops.ServiceStarting, restarts
+		facts.Nodes[1].Service.State, facts.Nodes[1].Service.Restarts = nodeops.ServiceStarting, restarts
 		d.update(screens.FactsCollected{Facts: facts, Verdict: verdict, Assessed: assessed})
 		d.shows(want)
 	}
@@ -201,7 +202,7 @@ func TestWhatWasLostIsRead(t *testing.T) {
 func TestTermsGiveWayToStages(t *testing.T) {
 	d := drive(t, "en", "quorum-lost", 60, 24, drill)
 	d.toReview()
-	plan := d.f.plan(backend.PlanRequest{Procedure: etcdops.ProcedureRestore})
+	plan := d.f.plan(backend.PlanRequest{Procedure: nodeops.ProcedureRestore})
 	plan.Kept = msg.Raw(strings.Repeat("Everything is kept. ", 8))
 	d.m.s.Push(screens.NewReview(d.m.s, plan, backend.PlanRequest{}))
 	d.shows("All writes after", "enter shows losses and terms", "1 Take a safety snapshot", "3 Rejoin the member")

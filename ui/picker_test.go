@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // filesFake is a backend that also lists directories.
@@ -86,7 +87,7 @@ func TestPickerFitsEverySize(t *testing.T) {
 // noSnapshotsFake is a backend whose search finds nothing.
 type noSnapshotsFake struct{ filesFake }
 
-func (noSnapshotsFake) Snapshots(context.Context) ([]etcdops.Snapshot, error) { return nil, nil }
+func (noSnapshotsFake) Snapshots(context.Context) ([]nodeops.Snapshot, error) { return nil, nil }
 
 func TestFetchIsNamedWhereNoSnapshotIsFound(t *testing.T) {
 	const command = "novatui snapshot fetch --help"

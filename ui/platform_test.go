@@ -6,13 +6,14 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/distro"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/workflows"
 )
 
 // diagnoseAs shows the real diagnosis of one node that runs no etcd of its own.
-func (d *driver) diagnoseAs(platform etcdops.Platform, server distro.Facts) {
-	facts := etcdops.Facts{CollectedAt: d.now, Nodes: []etcdops.NodeFacts{{Node: "master-1", Reachable: true, Platform: platform, Distro: server}}}
+func (d *driver) diagnoseAs(platform nodeops.Platform, server distro.Facts) {
+	facts := etcdops.Facts{CollectedAt: d.now, Nodes: []nodeops.NodeFacts{{Node: "master-1", Reachable: true, Platform: platform, Distro: server}}}
 	verdict, assessed := workflows.Advise(facts, diagnosis.Diagnose(facts), nil)
 	d.update(screens.FactsCollected{Facts: facts, Verdict: verdict, Assessed: assessed})
 }
@@ -21,14 +22,14 @@ func (d *driver) diagnoseAs(platform etcdops.Platform, server distro.Facts) {
 // shows how one looks at it there; the state of a unit that does not run it is not shown.
 func TestForeignPlatform(t *testing.T) {
 	d := drive(t, "en", "healthy", 100, 30, nil).toDiagnose()
-	d.diagnoseAs(etcdops.PlatformTalos, distro.Facts{})
+	d.diagnoseAs(nodeops.PlatformTalos, distro.Facts{})
 	d.shows("Talos", "Not diagnosed", "talosctl -n NODE etcd status")
 	d.hides("etcd.service")
 }
 
 func TestSQLiteIsNamedAndOffersNothing(t *testing.T) {
 	d, _ := openSnapshots(t, "en", "healthy")
-	d.diagnoseAs(etcdops.PlatformK3s, distro.Facts{Datastore: distro.DatastoreSQLite, DataDir: "/var/lib/rancher/k3s"})
+	d.diagnoseAs(nodeops.PlatformK3s, distro.Facts{Datastore: distro.DatastoreSQLite, DataDir: "/var/lib/rancher/k3s"})
 	d.hides("b back up", "R restore")
 	d.press("1").shows("SQLite", "Not diagnosed")
 	d.hides("snapshot restore procedure", "manual")

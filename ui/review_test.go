@@ -14,7 +14,7 @@ import (
 
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -23,7 +23,7 @@ import (
 // offlineSite lets the planner work from stored facts alone.
 type offlineSite struct{ workflows.Site }
 
-func (offlineSite) OwnProgram() (none etcdops.OwnProgram) { return none }
+func (offlineSite) OwnProgram() (none nodeops.OwnProgram) { return none }
 
 // buildLabPlan returns the real plan for the input and basis of a plan.json from a lab: rejoin after the fault
 // corrupt-db, or restore after lose-all.

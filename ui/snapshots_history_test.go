@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 )
 
@@ -16,7 +17,7 @@ type fakeVersions struct{ closed *int }
 
 func (f fakeVersions) Close() { *f.closed++ }
 
-func (fakeVersions) ReadVersion(_ context.Context, id objects.Object, v snapshotview.Version, reveal bool) (snapshotview.Manifest, error) {
+func (fakeVersions) ReadVersion(_ context.Context, id kubeobject.Object, v snapshotview.Version, reveal bool) (snapshotview.Manifest, error) {
 	value := map[bool]string{true: fmt.Sprint("of-", v.Revision), false: "(hidden)"}[reveal]
 	return snapshotview.Manifest{YAML: fmt.Sprintf("kind: %s\ndata:\n  password: %s\n", id.Kind, value), Secret: true}, nil
 }
@@ -26,10 +27,10 @@ func (f *snapshotFake) ReadHistory(_ context.Context, file snapshotview.File, pr
 	if progress(2, 5); file.Node == "" {
 		return h, msg.Error{Msg: msg.M("cmd.until.too-old", "index", 7)}
 	}
-	secret := objects.Object{Kind: "Secret", Namespace: "shop", Name: "web"}
+	secret := kubeobject.Object{Kind: "Secret", Namespace: "shop", Name: "web"}
 	h.Counts, h.List = objects.Counts{Removed: 1}, []snapshotview.Change{{Object: secret, Type: snapshotview.Deleted}}
 	h.Revision, h.Values = 370000, fakeVersions{&f.closed}
-	h.Versions = map[objects.Object][]snapshotview.Version{secret: {
+	h.Versions = map[kubeobject.Object][]snapshotview.Version{secret: {
 		{Event: snapshotview.EventDeleted, Revision: 369990, Until: 369990, Time: epoch.Add(-5 * time.Minute)},
 		{Event: snapshotview.EventTerminating, Revision: 369980, Until: 369980, Time: epoch.Add(-6 * time.Minute)},
 		{Event: snapshotview.EventModified, Revision: 369960, Until: 369960, Time: epoch.Add(-30 * time.Minute)},
@@ -39,8 +40,8 @@ func (f *snapshotFake) ReadHistory(_ context.Context, file snapshotview.File, pr
 	return h, nil
 }
 
-func (f *snapshotFake) WriteVersion(ctx context.Context, file snapshotview.File, id objects.Object, until int64, _ snapshotview.Progress) (snapshotview.Export, error) {
-	exports, err := f.WriteObjects(ctx, file, []objects.Object{id})
+func (f *snapshotFake) WriteVersion(ctx context.Context, file snapshotview.File, id kubeobject.Object, until int64, _ snapshotview.Progress) (snapshotview.Export, error) {
+	exports, err := f.WriteObjects(ctx, file, []kubeobject.Object{id})
 	exports[0].Until = until
 	return exports[0], err
 }

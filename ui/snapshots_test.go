@@ -16,7 +16,9 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/overlay"
 )
 
@@ -28,7 +30,7 @@ type snapshotFake struct {
 	liveErr   error
 	corruptOn string // the node whose copy fails a verification
 	reads     []string
-	written   []objects.Object
+	written   []kubeobject.Object
 	ctxErr    error // of the last comparison
 	closed    int   // histories
 }
@@ -71,7 +73,7 @@ func (f *snapshotFake) CompareSnapshot(ctx context.Context, _ snapshotview.File)
 	f.ctxErr = ctx.Err()
 	c := snapshotview.Changes{Counts: objects.Counts{Removed: 12, Changed: 2, Added: 1}}
 	add := func(t snapshotview.ChangeType, kind, namespace, name string) {
-		c.List = append(c.List, snapshotview.Change{Type: t, Object: objects.Object{Kind: kind, Namespace: namespace, Name: name}})
+		c.List = append(c.List, snapshotview.Change{Type: t, Object: kubeobject.Object{Kind: kind, Namespace: namespace, Name: name}})
 	}
 	add(snapshotview.Changed, "Node", "", "worker-1")
 	add(snapshotview.Added, "ConfigMap", "billing", "new\x1b[2J")
@@ -85,7 +87,7 @@ func (f *snapshotFake) CompareSnapshot(ctx context.Context, _ snapshotview.File)
 	return c, nil
 }
 
-func (f *snapshotFake) ReadObject(_ context.Context, _ snapshotview.File, id objects.Object, reveal bool) (snapshotview.Manifest, error) {
+func (f *snapshotFake) ReadObject(_ context.Context, _ snapshotview.File, id kubeobject.Object, reveal bool) (snapshotview.Manifest, error) {
 	f.reads = append(f.reads, id.String())
 	m := snapshotview.Manifest{YAML: fmt.Sprintf("kind: %s\nmetadata:\n  name: %s\n", id.Kind, id.Name), Secret: id.Kind == "Secret"}
 	if m.Secret {
@@ -94,16 +96,16 @@ func (f *snapshotFake) ReadObject(_ context.Context, _ snapshotview.File, id obj
 	return m, nil
 }
 
-func (f *snapshotFake) ReadLiveObject(_ context.Context, id objects.Object, _ string, _ bool) (snapshotview.Manifest, error) {
+func (f *snapshotFake) ReadLiveObject(_ context.Context, id kubeobject.Object, _ string, _ bool) (snapshotview.Manifest, error) {
 	return snapshotview.Manifest{YAML: fmt.Sprintf("kind: %s\nmetadata:\n  name: %s\nspec:\n  replicas: 0\n", id.Kind, id.Name)}, f.liveErr
 }
 
-func (f *snapshotFake) WriteObjects(_ context.Context, _ snapshotview.File, ids []objects.Object) ([]snapshotview.Export, error) {
+func (f *snapshotFake) WriteObjects(_ context.Context, _ snapshotview.File, ids []kubeobject.Object) ([]snapshotview.Export, error) {
 	f.written = ids
 	var exports []snapshotview.Export
 	wanted := len(ids)
 	if wanted > 3 {
-		ids = []objects.Object{{Kind: "Namespace", Name: ids[0].Namespace}}
+		ids = []kubeobject.Object{{Kind: "Namespace", Name: ids[0].Namespace}}
 	}
 	for _, id := range ids {
 		path := "/home/ops/.local/state/novatui/saved/" + strings.ToLower(id.Kind) + ".yaml"
@@ -222,7 +224,7 @@ func TestSnapshotRestoreIsReviewed(t *testing.T) {
 	d.press("down", "R").shows("PLAN")
 	d.press("esc", "up", "R").shows("PLAN")
 	if len(f.planned) != 2 || f.planned[0].SnapshotNode != etcdops.LocalNode || f.planned[0].Snapshot != "/home/ops/old.db" ||
-		f.planned[1].Procedure != etcdops.ProcedureRestore || f.planned[1].Snapshot != "/backup/etcd.db" {
+		f.planned[1].Procedure != nodeops.ProcedureRestore || f.planned[1].Snapshot != "/backup/etcd.db" {
 		t.Errorf("planned %+v", f.planned)
 	}
 	d.press("esc").shows("VS LIVE")

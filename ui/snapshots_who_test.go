@@ -10,11 +10,11 @@ import (
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/ui/screens"
 )
 
-func (*snapshotFake) SearchAuditLogs(_ context.Context, f snapshotview.File, id objects.Object) (snapshotview.Attribution, error) {
+func (*snapshotFake) SearchAuditLogs(_ context.Context, f snapshotview.File, id kubeobject.Object) (snapshotview.Attribution, error) {
 	if id.Kind == "Service" {
 		return snapshotview.Attribution{}, errors.New("connection lost")
 	}

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/ui/internal/launch"
 	"github.com/novatui/novatui/ui/screens"
 )
@@ -94,7 +94,7 @@ func TestSeveralDeletionsInANamespaceAreOfferedTogether(t *testing.T) {
 	for row, want := range map[int]string{0: "novatui undelete configmap shop/", 1: "novatui undelete namespace shop"} {
 		d := &driver{t: t, now: epoch}
 		d.f = newFake("en", "healthy", func() time.Time { return d.now })
-		d.f.deleted = []objects.Object{{Kind: "ConfigMap", Namespace: "shop", Name: "a"}, {Kind: "ConfigMap", Namespace: "shop", Name: "b"}}
+		d.f.deleted = []kubeobject.Object{{Kind: "ConfigMap", Namespace: "shop", Name: "a"}, {Kind: "ConfigMap", Namespace: "shop", Name: "b"}}
 		d.begin(newModel(&snapshotFake{fake: d.f}, look{lang: "en"}, d.world()), 120, 36).toDiagnose()
 		d.press("Z", "Z").shows("Only ConfigMap shop/", "Everything recently deleted from namespace shop")
 		d.press(slices.Repeat([]string{"down"}, row)...)

@@ -19,18 +19,6 @@ import (
 	"github.com/novatui/novatui/app/backend"
 )
 
-// What the program implements and gets; see package backend.
-type (
-	Backend      = backend.Backend
-	ClusterInfo  = backend.ClusterInfo
-	NodeInfo     = backend.NodeInfo
-	ConnectError = backend.ConnectError
-	Question     = backend.Question
-	Assessed     = backend.Assessed
-	PlanRequest  = backend.PlanRequest
-	Report       = backend.Report
-)
-
 // ErrNoTerminal says that there is no terminal in which the wizard could be
 // shown; the headless commands work without one.
 var ErrNoTerminal = errors.New("the wizard needs a terminal")
@@ -70,7 +58,7 @@ func (e *OtherError) Error() string { return e.Unit }
 // Run shows the wizard until the operator leaves it or ctx ends. It returns
 // ErrNoTerminal, with what to do instead, when there is no terminal that can
 // show it, ErrBack where Options.List allows that, ErrReread and *OtherError.
-func Run(ctx context.Context, b Backend, o Options) error {
+func Run(ctx context.Context, b backend.Backend, o Options) error {
 	m, err := show(ctx, o, func(l look, w world) *model { return newWizard(b, l, w) })
 	switch {
 	case err == nil && m.back:

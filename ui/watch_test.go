@@ -7,7 +7,7 @@ import (
 
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -63,7 +63,7 @@ func TestRefusedPlanPromisesNothing(t *testing.T) {
 	d.run(d.m.s.Push(screens.NewReview(d.m.s, engine.Plan{
 		Title: msg.Raw("Roll back run 7"), Kept: msg.Raw("The old data is moved back."), Estimate: 15, Cluster: "nova-prod",
 		Guards: []engine.Finding{{ID: "rollback-possible", Result: engine.Block, Reason: msg.Raw("etcd1 was removed")}},
-	}, backend.PlanRequest{Procedure: etcdops.ProcedureRollback, Run: "7"})))
+	}, backend.PlanRequest{Procedure: nodeops.ProcedureRollback, Run: "7"})))
 	d.shows("Roll back run 7", "cannot run", "etcd1 was removed")
 	d.hides("steps", "15s", "moved back", "Data loss")
 }

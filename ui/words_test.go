@@ -9,15 +9,17 @@ import (
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // recordedLab is a backend with the facts and the plan of a real incident in a lab.
 type recordedLab struct {
 	backend.Backend
 	plan   engine.Plan
-	before workflows.Stored
+	before planning.Stored
 }
 
 func (r recordedLab) Collect(context.Context) (etcdops.Facts, etcdops.Verdict, []backend.Assessed, error) {
@@ -25,7 +27,7 @@ func (r recordedLab) Collect(context.Context) (etcdops.Facts, etcdops.Verdict, [
 	return r.before.Facts, verdict, assessed, nil
 }
 
-func (r recordedLab) Snapshots(context.Context) ([]etcdops.Snapshot, error) {
+func (r recordedLab) Snapshots(context.Context) ([]nodeops.Snapshot, error) {
 	return r.before.Facts.Snapshots(), nil
 }
 
@@ -43,7 +45,7 @@ func openIncident(t testing.TB, lang, procedure string, w, h int) *driver {
 	}
 	for i, n := range opened.Before.Facts.Nodes { // A plan keeps no logs, and the timeline needs one.
 		if !n.Endpoint.Answers {
-			opened.Before.Facts.Nodes[i].Journal = []etcdops.LogLine{{Time: opened.Before.Facts.CollectedAt, Text: "panic: invalid database"}}
+			opened.Before.Facts.Nodes[i].Journal = []nodeops.LogLine{{Time: opened.Before.Facts.CollectedAt, Text: "panic: invalid database"}}
 		}
 	}
 	d := &driver{t: t, now: opened.Before.Facts.CollectedAt}

@@ -8,10 +8,12 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/fixcause"
 	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // Attempt is an earlier run on the cluster.
@@ -35,14 +37,14 @@ func Advise(f etcdops.Facts, v etcdops.Verdict, attempts []Attempt) (etcdops.Ver
 	case runnable && a.isBlocked() && !lacksOnlyPassword(a):
 		v.Recommended = unblock(r, a, all)
 		if why := advisePackaged(f, r, all); !why.Zero() {
-			v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: r.Nodes, Why: why}
+			v.Recommended = etcdops.Recommendation{Procedure: nodeops.ProcedureFixCause, Nodes: r.Nodes, Why: why}
 		}
-	case runnable && r.Procedure == etcdops.ProcedureReaddress && conflict.Status == engine.Block:
+	case runnable && r.Procedure == nodeops.ProcedureReaddress && conflict.Status == engine.Block:
 		a.Why = conflict.Reason // An override does not help, because etcd refuses too.
 		v.Recommended = unblock(r, a, all)
 	case runnable:
 		v.Recommended = avoidRepeat(f, v, attempts)
-	case r.Procedure == etcdops.ProcedureNone && strings.HasPrefix(r.Why.ID, "diagnosis.rec.healthy"):
+	case r.Procedure == nodeops.ProcedureNone && strings.HasPrefix(r.Why.ID, "diagnosis.rec.healthy"):
 		k := v.Kubernetes
 		if k.State == etcdops.KubernetesDown || k.State == etcdops.KubernetesDegraded {
 			v.Recommended.Why = msg.M("advice.rec.not-etcd")
@@ -54,7 +56,7 @@ func Advise(f etcdops.Facts, v etcdops.Verdict, attempts []Attempt) (etcdops.Ver
 	return v, all
 }
 
-func findAssessed(all []Assessed, p etcdops.Procedure) (Assessed, bool) {
+func findAssessed(all []Assessed, p nodeops.Procedure) (Assessed, bool) {
 	if i := slices.IndexFunc(all, func(a Assessed) bool { return a.Procedure == p }); i >= 0 {
 		return all[i], true
 	}
@@ -69,7 +71,7 @@ func lacksOnlyPassword(a Assessed) bool {
 }
 
 // unblockers are the procedures that remove what a guard blocks on. None of them discards data.
-var unblockers = map[string]etcdops.Procedure{"certs-valid": etcdops.ProcedureRenew, "space": etcdops.ProcedureRelieve}
+var unblockers = map[string]nodeops.Procedure{"certs-valid": nodeops.ProcedureRenew, "space": nodeops.ProcedureRelieve}
 
 // unblock returns what has to happen before a blocked recommendation can run.
 func unblock(r etcdops.Recommendation, blocked Assessed, all []Assessed) etcdops.Recommendation {
@@ -79,7 +81,7 @@ func unblock(r etcdops.Recommendation, blocked Assessed, all []Assessed) etcdops
 			return etcdops.Recommendation{Procedure: first.Procedure, Nodes: first.Nodes, Why: why}
 		}
 	}
-	return etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: r.Nodes, Why: why}
+	return etcdops.Recommendation{Procedure: nodeops.ProcedureFixCause, Nodes: r.Nodes, Why: why}
 }
 
 // avoidRepeat returns the recommendation, unless the last run was the same one, failed, and nothing has changed since.
@@ -103,7 +105,7 @@ func avoidRepeat(f etcdops.Facts, v etcdops.Verdict, attempts []Attempt) etcdops
 				if cause.Zero() {
 					cause = msg.Raw(st.Error)
 				}
-				return etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: r.Nodes, Why: msg.M("advice.rec.failed",
+				return etcdops.Recommendation{Procedure: nodeops.ProcedureFixCause, Nodes: r.Nodes, Why: msg.M("advice.rec.failed",
 					"title", last.Plan.Title, "time", msg.Stamp(last.State.Ended), "step", step.Title, "error", cause, "run", last.State.Run)}
 			}
 		}
@@ -121,7 +123,7 @@ func IsRecommended(p engine.Plan) bool {
 // didTheSame reports whether the run had the procedure, the nodes and the snapshot of a recommendation.
 func (a Attempt) didTheSame(r etcdops.Recommendation) bool {
 	q := a.Plan.Request
-	sameSource := r.Snapshot == "" || slices.ContainsFunc(q.Snapshots, func(s SnapshotRef) bool { return nodepath.Join(s.Node, s.Path) == r.Snapshot })
+	sameSource := r.Snapshot == "" || slices.ContainsFunc(q.Snapshots, func(s planning.SnapshotRef) bool { return nodepath.Join(s.Node, s.Path) == r.Snapshot })
 	return q.Procedure == r.Procedure && sameSource && (ScopeOf(r.Procedure) == AllNodes || slices.Equal(q.Nodes, r.Nodes))
 }
 
@@ -145,5 +147,5 @@ func (a Attempt) sawTheSame(f etcdops.Facts, v etcdops.Verdict) bool {
 		return ids
 	}
 	before := a.Plan.Before
-	return len(listChanges(before, Stored{Facts: f, Verdict: v})) == 0 && slices.Equal(causes(before.Verdict), causes(v))
+	return len(listChanges(before, planning.Stored{Facts: f, Verdict: v})) == 0 && slices.Equal(causes(before.Verdict), causes(v))
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -52,7 +53,7 @@ func (pl *planner) again(s engine.State) engine.Again {
 		if len(held) == 0 {
 			return guard.Block(msg.M("guard.run-fits.block", "why", changed))
 		}
-		if pl.In.Request.Procedure == etcdops.ProcedureRejoin && membershipChange(pl.In, f, held[0]) != "" {
+		if pl.In.Request.Procedure == nodeops.ProcedureRejoin && membershipChange(pl.In, f, held[0]) != "" {
 			h, err := f.Host(held[0])
 			if err != nil {
 				return guard.Block(msg.M("guard.run-fits.block", "why", changed)).WithFact("%v", err)
@@ -70,9 +71,9 @@ type resumeCheck struct{ in *planning.Input }
 type journalled struct{ engine.State }
 
 // begun reports whether a step of a kind was begun, on the node or (empty) on any.
-func (j journalled) begun(kind StepKind, node string) bool {
+func (j journalled) begun(kind planning.StepKind, node string) bool {
 	for id, st := range j.Steps {
-		if does, on := About(id); does == kind && (node == "" || on == node) && st.Runs > 0 {
+		if does, on := planning.About(id); does == kind && (node == "" || on == node) && st.Runs > 0 {
 			return true
 		}
 	}
@@ -80,7 +81,7 @@ func (j journalled) begun(kind StepKind, node string) bool {
 }
 
 // done reports whether a step of a kind was done on a node.
-func (j journalled) done(kind StepKind, node string) bool {
+func (j journalled) done(kind planning.StepKind, node string) bool {
 	return j.Step(planning.StepID(kind, node)).Status.Finished()
 }
 
@@ -99,7 +100,7 @@ func (rc resumeCheck) foreign(f etcdops.Facts, j journalled) msg.Msg {
 	if node := rc.otherMachine(f); node != "" {
 		return msg.M("again.machine", "node", node)
 	}
-	if rc.in.Replaces() && j.begun(StepStart, "") {
+	if rc.in.Replaces() && j.begun(planning.StepStart, "") {
 		for _, n := range query.Nodes(f, rc.in.Targets()) { // a machine that was given up may be back, as it was
 			if other, known := rc.in.InOtherCluster(n); known && other && !rc.hasRejoined(f, n) {
 				return msg.M("again.restored", "node", n.Node)
@@ -117,8 +118,8 @@ func (rc resumeCheck) foreign(f etcdops.Facts, j journalled) msg.Msg {
 }
 
 // hasRejoined reports whether a node is in one cluster with a member that the run has restored.
-func (rc resumeCheck) hasRejoined(f etcdops.Facts, n etcdops.NodeFacts) bool {
-	return n.Endpoint.ClusterID != "" && slices.ContainsFunc(query.Nodes(f, rc.in.Targets()), func(peer etcdops.NodeFacts) bool {
+func (rc resumeCheck) hasRejoined(f etcdops.Facts, n nodeops.NodeFacts) bool {
+	return n.Endpoint.ClusterID != "" && slices.ContainsFunc(query.Nodes(f, rc.in.Targets()), func(peer nodeops.NodeFacts) bool {
 		other, known := rc.in.InOtherCluster(peer)
 		return known && !other && peer.Endpoint.ClusterID == n.Endpoint.ClusterID
 	})
@@ -143,10 +144,10 @@ func (rc resumeCheck) otherMember(f etcdops.Facts, j journalled) msg.Msg {
 		now, _ := f.MemberOf(node)
 		own := j.Values[planning.SlotMember] // that this run has added
 		switch {
-		case now.ID == "" && own != "" && f.MembersFrom == etcdops.FromLinearizable && j.done(StepEnv, node):
+		case now.ID == "" && own != "" && f.MembersFrom == etcdops.FromLinearizable && j.done(planning.StepEnv, node):
 			return msg.M("again.taken-out", "node", node) // before that it is added once more
 		case now.ID == "" || was.ID == "" || now.ID == was.ID || now.ID == own:
-		case own == "" && (j.begun(StepAdd, "") || rc.in.Operated() && j.begun(StepRemove, node)): // nobody saw which one it became
+		case own == "" && (j.begun(planning.StepAdd, "") || rc.in.Operated() && j.begun(planning.StepRemove, node)): // nobody saw which one it became
 		case now.Unstarted():
 			// Our journal may have ended here, or somebody has removed and added the member by
 			// hand. Whoever it was did what the run does next, and the member has no data yet
@@ -165,7 +166,7 @@ func (rc resumeCheck) otherCluster(f etcdops.Facts) bool {
 	other := false
 	for _, n := range f.Nodes {
 		was, now := rc.in.Node(n.Node).Endpoint.ClusterID, n.Endpoint.ClusterID
-		replaced := rc.in.Request.Procedure == etcdops.ProcedureRejoin && slices.Contains(rc.in.Request.Nodes, n.Node)
+		replaced := rc.in.Request.Procedure == nodeops.ProcedureRejoin && slices.Contains(rc.in.Request.Nodes, n.Node)
 		switch {
 		case was == "" || now == "" || replaced:
 		case was == now:
@@ -194,7 +195,7 @@ func (rc resumeCheck) heldBy(f etcdops.Facts, j journalled) (nodes []string, uns
 	for _, node := range rc.in.Targets() {
 		n, _ := f.NodeByName(node)
 		switch {
-		case !j.begun(StepStop, node):
+		case !j.begun(planning.StepStop, node):
 		case !n.Reachable || !n.Service.Seen():
 			unseen = true
 		case n.Service.Held && !rc.in.Node(node).Service.Held:
@@ -208,7 +209,7 @@ func (rc resumeCheck) heldBy(f etcdops.Facts, j journalled) (nodes []string, uns
 // control plane it still keeps off there.
 func (rc resumeCheck) planeKeptOff(f etcdops.Facts, j journalled) (node string, parts []string) {
 	for _, n := range f.Nodes {
-		if parts := n.HeldPlane(); j.begun(StepAPIOff, n.Node) && len(parts) > 0 && len(rc.in.Node(n.Node).HeldPlane()) == 0 {
+		if parts := n.HeldPlane(); j.begun(planning.StepAPIOff, n.Node) && len(parts) > 0 && len(rc.in.Node(n.Node).HeldPlane()) == 0 {
 			return n.Node, parts
 		}
 	}
@@ -220,7 +221,7 @@ func (rc resumeCheck) planeKeptOff(f etcdops.Facts, j journalled) (node string, 
 // the run has made since would answer otherwise. What each step needs, it asks itself.
 func (rc resumeCheck) stillRight(j journalled) []guard.Rule {
 	p, _ := procedureOf(rc.in.Request.Procedure)
-	if p.right == nil || j.begun(StepStart, "") || j.begun(StepRemove, "") || j.begun(StepAdd, "") {
+	if p.right == nil || j.begun(planning.StepStart, "") || j.begun(planning.StepRemove, "") || j.begun(planning.StepAdd, "") {
 		return nil
 	}
 	rules := p.right(rc.in, rc.in.Targets(), j)
@@ -238,7 +239,7 @@ func (rc resumeCheck) stillRight(j journalled) []guard.Rule {
 func (rc resumeCheck) servedSince(j journalled) guard.Rule {
 	return guard.Rule{ID: "served-since", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
 		for _, n := range f.Nodes {
-			if n.Reachable && n.Service.Seen() && j.done(StepStop, n.Node) && !n.Service.Held {
+			if n.Reachable && n.Service.Seen() && j.done(planning.StepStop, n.Node) && !n.Service.Held {
 				return guard.Block(msg.M("guard.served-since.released", "node", n.Node, "run", j.Run)).WithFact("%s: %s", n.Service.Name, n.Service.Words())
 			}
 			was, now := rc.in.Node(n.Node).Endpoint.Revision, n.Endpoint.Revision

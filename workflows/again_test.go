@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
 )
@@ -35,95 +36,95 @@ func TestAgain(t *testing.T) {
 		return f, v
 	}
 	held := func(f *etcdops.Facts, i int) {
-		f.Nodes[i].Service.Held, f.Nodes[i].Service.HeldByUs, f.Nodes[i].Service.State = true, true, etcdops.ServiceStopped
+		f.Nodes[i].Service.Held, f.Nodes[i].Service.HeldByUs, f.Nodes[i].Service.State = true, true, nodeops.ServiceStopped
 	}
 	renamed := func(f *etcdops.Facts, v *etcdops.Verdict, id string) {
 		f.Members[1].ID, f.Nodes[1].Endpoint.MemberID, v.Members[1].Member.ID = id, id, id
 	}
 	for name, c := range map[string]struct {
-		procedure etcdops.Procedure
+		procedure nodeops.Procedure
 		down      int // when the plan was made
 		state     engine.State
 		now       func(f *etcdops.Facts, v *etcdops.Verdict) // from a healthy cluster
 		overtaken string
 		blocks    string // the guard, or its reason
 	}{
-		"a rejoin, right after the crash": {etcdops.ProcedureRejoin, 1, left(nil, "save/master-1", "stop/master-2"), func(f *etcdops.Facts, v *etcdops.Verdict) {
+		"a rejoin, right after the crash": {nodeops.ProcedureRejoin, 1, left(nil, "save/master-1", "stop/master-2"), func(f *etcdops.Facts, v *etcdops.Verdict) {
 			down(f, v, 1, brokenDB)
 			held(f, 1)
 		}, goesOn, ""},
-		"a rejoin, only the proof is left": {etcdops.ProcedureRejoin, 1, left(map[string]string{planning.SlotMember: "new"}, "stop/master-2", "remove/master-2", "add/master-2", "start/master-2", "prove"),
+		"a rejoin, only the proof is left": {nodeops.ProcedureRejoin, 1, left(map[string]string{planning.SlotMember: "new"}, "stop/master-2", "remove/master-2", "add/master-2", "start/master-2", "prove"),
 			func(f *etcdops.Facts, v *etcdops.Verdict) { renamed(f, v, "new") }, goesOn, ""},
-		"a rejoin that died in the addition": {etcdops.ProcedureRejoin, 1, left(nil, "stop/master-2", "remove/master-2", "add/master-2"),
+		"a rejoin that died in the addition": {nodeops.ProcedureRejoin, 1, left(nil, "stop/master-2", "remove/master-2", "add/master-2"),
 			func(f *etcdops.Facts, v *etcdops.Verdict) { renamed(f, v, "new") }, goesOn, ""},
-		"a rejoin whose journal was lost before the addition": {etcdops.ProcedureRejoin, 1, left(nil, "stop/master-2", "remove/master-2"),
+		"a rejoin whose journal was lost before the addition": {nodeops.ProcedureRejoin, 1, left(nil, "stop/master-2", "remove/master-2"),
 			func(f *etcdops.Facts, v *etcdops.Verdict) {
 				renamed(f, v, "new")
 				f.Members[1].Name = "" // it has never started
 				down(f, v, 1, brokenDB)
 				held(f, 1)
 			}, goesOn, ""},
-		"a rejoin, and the member was removed and added by hand": {etcdops.ProcedureRejoin, 1, left(nil, "save/master-1"),
+		"a rejoin, and the member was removed and added by hand": {nodeops.ProcedureRejoin, 1, left(nil, "save/master-1"),
 			func(f *etcdops.Facts, v *etcdops.Verdict) {
 				renamed(f, v, "new")
 				f.Members[1].Name = ""
 				down(f, v, 1, brokenDB)
 			}, goesOn, ""},
-		"a rejoin, done by somebody else": {etcdops.ProcedureRejoin, 1, left(nil, "save/master-1", "stop/master-2"),
+		"a rejoin, done by somebody else": {nodeops.ProcedureRejoin, 1, left(nil, "save/master-1", "stop/master-2"),
 			func(f *etcdops.Facts, v *etcdops.Verdict) { renamed(f, v, "other") }, "again.member", ""},
-		"a rejoin, done by somebody else, and the unit is held": {etcdops.ProcedureRejoin, 1, left(nil, "save/master-1", "stop/master-2"),
+		"a rejoin, done by somebody else, and the unit is held": {nodeops.ProcedureRejoin, 1, left(nil, "save/master-1", "stop/master-2"),
 			func(f *etcdops.Facts, v *etcdops.Verdict) {
 				renamed(f, v, "other")
 				f.Nodes[1].Service.Held, f.Nodes[1].Service.HeldByUs = true, true
 			}, goesOn, "guard.run-fits.holds-past"},
-		"a rejoin on another machine, whose unit is held": {etcdops.ProcedureRejoin, 1, left(nil, "save/master-1", "stop/master-2"),
+		"a rejoin on another machine, whose unit is held": {nodeops.ProcedureRejoin, 1, left(nil, "save/master-1", "stop/master-2"),
 			func(f *etcdops.Facts, _ *etcdops.Verdict) { f.Nodes[1].Host.MachineID = "other"; held(f, 1) }, goesOn, "guard.run-fits.holds"},
-		"a rejoin, done by somebody else, and its node is not seen": {etcdops.ProcedureRejoin, 1, left(nil, "save/master-1", "stop/master-2"),
+		"a rejoin, done by somebody else, and its node is not seen": {nodeops.ProcedureRejoin, 1, left(nil, "save/master-1", "stop/master-2"),
 			func(f *etcdops.Facts, v *etcdops.Verdict) { renamed(f, v, "other"); f.Nodes[1].Reachable = false }, goesOn, "guard.run-fits.block"},
-		"a rejoin, and the member came up by itself": {etcdops.ProcedureRejoin, 1, left(nil, "save/master-1"),
+		"a rejoin, and the member came up by itself": {nodeops.ProcedureRejoin, 1, left(nil, "save/master-1"),
 			func(*etcdops.Facts, *etcdops.Verdict) {}, "again.healthy", ""},
-		"the proof of a restart, on another cluster of the name": {etcdops.ProcedureRestart, 1, left(nil, "restart/master-2", "prove"),
+		"the proof of a restart, on another cluster of the name": {nodeops.ProcedureRestart, 1, left(nil, "restart/master-2", "prove"),
 			func(f *etcdops.Facts, _ *etcdops.Verdict) {
 				for i := range f.Nodes {
 					f.Nodes[i].Endpoint.ClusterID = "c2"
 				}
 			}, "again.cluster", ""},
-		"the proof of a restart, on other machines": {etcdops.ProcedureRestart, 1, left(nil, "restart/master-2", "prove"),
+		"the proof of a restart, on other machines": {nodeops.ProcedureRestart, 1, left(nil, "restart/master-2", "prove"),
 			func(f *etcdops.Facts, _ *etcdops.Verdict) { f.Nodes[1].Host.MachineID = "other" }, "again.machine", ""},
-		"the proof of a restart": {etcdops.ProcedureRestart, 1, left(nil, "restart/master-2", "prove"),
+		"the proof of a restart": {nodeops.ProcedureRestart, 1, left(nil, "restart/master-2", "prove"),
 			func(*etcdops.Facts, *etcdops.Verdict) {}, goesOn, ""},
-		"a salvage, right after the crash": {etcdops.ProcedureSalvage, 2, left(nil, "save/master-1", "prepare/master-1", "stop/master-1"),
+		"a salvage, right after the crash": {nodeops.ProcedureSalvage, 2, left(nil, "save/master-1", "prepare/master-1", "stop/master-1"),
 			func(f *etcdops.Facts, v *etcdops.Verdict) {
 				for i := range 3 {
 					down(f, v, i, brokenDB)
 				}
 				held(f, 0)
 			}, goesOn, ""},
-		"a salvage, and the members are back": {etcdops.ProcedureSalvage, 2, left(nil, "save/master-1", "prepare/master-1"),
+		"a salvage, and the members are back": {nodeops.ProcedureSalvage, 2, left(nil, "save/master-1", "prepare/master-1"),
 			func(*etcdops.Facts, *etcdops.Verdict) {}, "again.healthy", ""},
-		"a salvage, and the cluster has taken writes and lost its quorum again": {etcdops.ProcedureSalvage, 2, left(nil, "save/master-1", "prepare/master-1"),
+		"a salvage, and the cluster has taken writes and lost its quorum again": {nodeops.ProcedureSalvage, 2, left(nil, "save/master-1", "prepare/master-1"),
 			func(f *etcdops.Facts, v *etcdops.Verdict) {
 				down(f, v, 1, brokenDB)
 				down(f, v, 2, brokenDB)
 				f.Nodes[0].Endpoint.Revision += 5
 			}, goesOn, "served-since"},
-		"a salvage, and somebody let etcd go that it had stopped": {etcdops.ProcedureSalvage, 2, left(nil, "save/master-1", "stop/master-1", "stop/master-2"),
+		"a salvage, and somebody let etcd go that it had stopped": {nodeops.ProcedureSalvage, 2, left(nil, "save/master-1", "stop/master-1", "stop/master-2"),
 			func(f *etcdops.Facts, v *etcdops.Verdict) {
 				down(f, v, 1, brokenDB)
 				down(f, v, 2, brokenDB)
 			}, goesOn, "served-since"},
-		"a salvage after which another one restored": {etcdops.ProcedureSalvage, 2, left(nil, "stop/master-1", "env/master-1", "start/master-1"),
+		"a salvage after which another one restored": {nodeops.ProcedureSalvage, 2, left(nil, "stop/master-1", "env/master-1", "start/master-1"),
 			func(*etcdops.Facts, *etcdops.Verdict) {}, "again.restored", ""},
 		"a salvage after which another one restored, and an API server is still off": {
-			etcdops.ProcedureSalvage, 2, left(nil, "api-off/master-1", "stop/master-1", "env/master-1", "start/master-1"),
+			nodeops.ProcedureSalvage, 2, left(nil, "api-off/master-1", "stop/master-1", "env/master-1", "start/master-1"),
 			func(f *etcdops.Facts, _ *etcdops.Verdict) {
-				f.Nodes[0].Plane = []etcdops.PlaneFacts{{Name: "kube-scheduler", Held: "/etc/kubernetes/novatui/kube-scheduler.yaml"}}
+				f.Nodes[0].Plane = []nodeops.PlaneFacts{{Name: "kube-scheduler", Held: "/etc/kubernetes/novatui/kube-scheduler.yaml"}}
 			}, goesOn, "guard.run-fits.plane",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			was, judged := broken(c.down)
-			pl := newPlanner(nil, Stored{Facts: was, Verdict: judged}, Request{Procedure: c.procedure, Nodes: []string{"master-2"}, Tag: "20261103-140314"})
+			pl := newPlanner(nil, planning.Stored{Facts: was, Verdict: judged}, planning.Request{Procedure: c.procedure, Nodes: []string{"master-2"}, Tag: "20261103-140314"})
 			if pl.In.Replaces() {
 				pl.In.Request.Nodes = nil
 			}

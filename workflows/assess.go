@@ -7,15 +7,17 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
 )
 
 // Assessed is one procedure, judged for the cluster as it is.
 type Assessed struct {
-	Procedure etcdops.Procedure `json:"name"`
+	Procedure nodeops.Procedure `json:"name"`
 	// Nodes it would act on.
 	Nodes []string `json:"nodes"`
 	// Gone are the nodes that do not answer and that it would take for gone for good; each
@@ -85,9 +87,9 @@ func Assess(f etcdops.Facts, v etcdops.Verdict) []Assessed {
 	for _, p := range procedures() {
 		switch {
 		case !p.isListed(f, v):
-		case f.IsBlank() && p.name != etcdops.ProcedureRebuild:
+		case f.IsBlank() && p.name != nodeops.ProcedureRebuild:
 			list = append(list, Assessed{Procedure: p.name, Nodes: query.NodeNames(f), Verdict: Blocked, Why: v.Headline})
-		case foreign.Foreign() && p.name == etcdops.ProcedureRebuild && !f.IsBlank():
+		case foreign.Foreign() && p.name == nodeops.ProcedureRebuild && !f.IsBlank():
 		case foreign.Foreign() && !f.IsBlank() && !isManual(f):
 			list = append(list, Assessed{Procedure: p.name, Nodes: query.NodeNames(f), Verdict: Blocked, Why: foreign.Message()})
 		default:
@@ -102,14 +104,14 @@ func Assess(f etcdops.Facts, v etcdops.Verdict) []Assessed {
 		if a.Procedure == v.Recommended.Procedure {
 			recovery = v.Recommended.Recovery
 		}
-		list[i].Loss = AssessLoss(f, v, Request{Procedure: a.Procedure, Nodes: a.Nodes, Gone: a.Gone}, source, recovery)
+		list[i].Loss = AssessLoss(f, v, planning.Request{Procedure: a.Procedure, Nodes: a.Nodes, Gone: a.Gone}, source, recovery)
 	}
 	return list
 }
 
 // isListed reports whether a procedure is assessed at all. fix-cause is only where it has something to run.
 func (p procedure) isListed(f etcdops.Facts, v etcdops.Verdict) bool {
-	return p.offered != nil && (!p.operated || f.Platform().Traits().Operated) && (p.name != etcdops.ProcedureFixCause || len(p.offered(f, v)) > 0)
+	return p.offered != nil && (!p.operated || f.Platform().Traits().Operated) && (p.name != nodeops.ProcedureFixCause || len(p.offered(f, v)) > 0)
 }
 
 // assessProcedure evaluates a procedure's guards, and reports whether there is a node to offer it for.
@@ -119,7 +121,7 @@ func assessProcedure(p procedure, f etcdops.Facts, v etcdops.Verdict) (Assessed,
 		gone = silentNodes(f)
 	}
 	nodes := query.Without(p.offered(f, v), gone)
-	request := Request{Procedure: p.name, Nodes: nodes, Gone: gone}
+	request := planning.Request{Procedure: p.name, Nodes: nodes, Gone: gone}
 	switch {
 	case isManual(f):
 		return assessManual(p, f, v, request), true
@@ -127,7 +129,7 @@ func assessProcedure(p procedure, f etcdops.Facts, v etcdops.Verdict) (Assessed,
 		return Assessed{}, false
 	}
 	// What a procedure would do decides what its guards look at, as in its plan.
-	pl := newPlanner(nil, Stored{Facts: f, Verdict: v}, request)
+	pl := newPlanner(nil, planning.Stored{Facts: f, Verdict: v}, request)
 	if no, refused := notHere(p, f); refused {
 		return assessed(p.name, nodes, pl.Guards(no)), true
 	}
@@ -140,23 +142,23 @@ func assessProcedure(p procedure, f etcdops.Facts, v etcdops.Verdict) (Assessed,
 // stagesOf writes a procedure's plan for the facts as they are, and keeps the titles of
 // its stages and its losses. The order is told nowhere else, so no text can differ from what is run.
 func stagesOf(f etcdops.Facts, v etcdops.Verdict, p procedure, nodes, gone []string) (titles []StageTitle, lost []msg.Msg) {
-	base := Stored{Facts: f, Verdict: v}
-	if p.name == etcdops.ProcedureRestore && len(f.Nodes) > 0 {
+	base := planning.Stored{Facts: f, Verdict: v}
+	if p.name == nodeops.ProcedureRestore && len(f.Nodes) > 0 {
 		// Which snapshot is taken changes no stage, if on OpenShift it is one of its own.
 		holder := f.Nodes[0].Node
 		if found := f.Snapshots(); len(found) > 0 {
 			holder = found[0].Node
 		}
-		base.Snapshots = []etcdops.Snapshot{{Node: holder, Path: "/snapshot.db", Pair: etcdops.Pair{Whole: true}}}
+		base.Snapshots = []nodeops.Snapshot{{Node: holder, Path: "/snapshot.db", Pair: nodeops.Pair{Whole: true}}}
 	}
-	r := Request{Procedure: p.name, Gone: gone, Tag: f.CollectedAt.UTC().Format(engine.TagLayout)}
+	r := planning.Request{Procedure: p.name, Gone: gone, Tag: f.CollectedAt.UTC().Format(engine.TagLayout)}
 	if p.scope != AllNodes {
 		r.Nodes = nodes
 	}
 	pl := newPlanner(nil, base, r)
 	titles = []StageTitle{}
 	pl.outline = func(d *draft) {
-		if p.name != etcdops.ProcedureRestore {
+		if p.name != nodeops.ProcedureRestore {
 			lost = listLost(pl.In, stateLoss(pl.In))
 		}
 		for _, s := range d.stages {
@@ -171,7 +173,7 @@ func stagesOf(f etcdops.Facts, v etcdops.Verdict, p procedure, nodes, gone []str
 	return titles, lost
 }
 
-func assessed(p etcdops.Procedure, nodes []string, guards []engine.Guard) Assessed {
+func assessed(p nodeops.Procedure, nodes []string, guards []engine.Guard) Assessed {
 	a := Assessed{Procedure: p, Nodes: nodes, Verdict: Allowed}
 	for _, g := range guards {
 		finding := g.Check()

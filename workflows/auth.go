@@ -6,6 +6,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
@@ -32,11 +33,11 @@ func (rc resumeCheck) authRules(f etcdops.Facts) []guard.Rule {
 
 // runsEtcdctl reports whether the procedure takes a snapshot or changes the membership through a running member.
 func runsEtcdctl(in *planning.Input) bool {
-	if in.Request.Procedure == etcdops.ProcedureReaddress { // without quorum it is a salvage
+	if in.Request.Procedure == nodeops.ProcedureReaddress { // without quorum it is a salvage
 		return in.Verdict.Quorum.Holds
 	}
-	return slices.Contains([]etcdops.Procedure{
-		etcdops.ProcedureRejoin, etcdops.ProcedureJoin, etcdops.ProcedureRemove, etcdops.ProcedureDefrag,
+	return slices.Contains([]nodeops.Procedure{
+		nodeops.ProcedureRejoin, nodeops.ProcedureJoin, nodeops.ProcedureRemove, nodeops.ProcedureDefrag,
 	}, in.Request.Procedure)
 }
 
@@ -44,9 +45,9 @@ func runsEtcdctl(in *planning.Input) bool {
 func restoredAuth(in *planning.Input) (etcddb.Auth, bool) {
 	var source etcdops.Copy
 	switch {
-	case in.Request.Procedure == etcdops.ProcedureRestore && len(in.Snapshots) > 0:
+	case in.Request.Procedure == nodeops.ProcedureRestore && len(in.Snapshots) > 0:
 		source, _ = fromFile(in.Snapshots[0].Node, in.Snapshots[0].Path)(in.Facts)
-	case in.Request.Procedure == etcdops.ProcedureSalvage:
+	case in.Request.Procedure == nodeops.ProcedureSalvage:
 		n, _ := in.SalvageSource()
 		source, _ = ofNode(n.Node)(in.Facts)
 	}
@@ -78,7 +79,7 @@ func requireCredentials(in *planning.Input) guard.Rule {
 // checkStoredRoots judges the credentials by the users in the data that the run brings back.
 func checkStoredRoots(f etcdops.Facts, stored etcddb.Auth) guard.Result {
 	switch {
-	case !slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Reachable && !slices.Contains(stored.Roots, n.ClientUser()) }):
+	case !slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Reachable && !slices.Contains(stored.Roots, n.ClientUser()) }):
 		return guard.Pass(msg.M("guard.etcd-auth.certificate"))
 	case slices.Contains(stored.Roots, f.Auth.Login.Name):
 		return guard.Warn(msg.M("guard.etcd-auth.unchecked", "user", f.Auth.Login.Name))

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -16,10 +16,10 @@ import (
 
 // backup has OpenShift's script save a snapshot and the files of the control plane on one master, and checks both. The
 // script asks an API server whether a rollout is under way. Where none could say no, it is forced.
-func backup(pl *planner, r Request) (engine.Plan, error) {
+func backup(pl *planner, r planning.Request) (engine.Plan, error) {
 	node, forced := backupSource(pl.In)
 	p := newPlan(pl, r, msg.M("backup.title"))
-	p.Estimate(Estimate(etcdops.ProcedureBackup, 1))
+	p.Estimate(Estimate(nodeops.ProcedureBackup, 1))
 	p.Guards(backupGuards(pl.In, nil)...)
 	if node == "" {
 		return p.finish()
@@ -37,7 +37,7 @@ func backup(pl *planner, r Request) (engine.Plan, error) {
 // Backup tells where the plan of a backup puts its files. The node is empty for every other plan.
 func (o Opened) Backup() (node, dir string) {
 	in := o.input()
-	if o.Request.Procedure != etcdops.ProcedureBackup {
+	if o.Request.Procedure != nodeops.ProcedureBackup {
 		return "", ""
 	}
 	if node, _ = backupSource(in); node != "" {
@@ -76,7 +76,7 @@ func (pl *planner) provePair(node, dir string) engine.Step {
 		if err != nil {
 			return fmt.Errorf("inspecting %s: %w", dir, err)
 		}
-		for _, r := range []guard.Rule{guard.RequireIntactSnapshot([]etcdops.Snapshot{found}, f.Copies), guard.RequireBackupPair(found)} {
+		for _, r := range []guard.Rule{guard.RequireIntactSnapshot([]nodeops.Snapshot{found}, f.Copies), guard.RequireBackupPair(found)} {
 			if said := r.Evaluate(pl.Live.Latest()); said.Status == engine.Block {
 				return msg.Error{Msg: said.Reason}
 			}

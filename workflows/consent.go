@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/sideeffect"
 	"github.com/novatui/novatui/workflows/engine"
@@ -29,7 +30,7 @@ func ListQuestions(plan engine.Plan) []Question {
 	}
 	for _, e := range plan.SideEffects {
 		q := Question{Text: e.Text}
-		if !isImplied(etcdops.Procedure(plan.Procedure), e.Kind) {
+		if !isImplied(nodeops.Procedure(plan.Procedure), e.Kind) {
 			q.Override = string(e.Kind)
 		}
 		questions = append(questions, q)
@@ -38,9 +39,9 @@ func ListQuestions(plan engine.Plan) []Question {
 }
 
 // isImplied reports whether whoever names a procedure has asked for a kind of side effect.
-func isImplied(p etcdops.Procedure, kind sideeffect.Kind) bool {
+func isImplied(p nodeops.Procedure, kind sideeffect.Kind) bool {
 	switch {
-	case p == etcdops.ProcedureFixCause: // Its name does not say what it changes.
+	case p == nodeops.ProcedureFixCause: // Its name does not say what it changes.
 		return false
 	case kind == sideeffect.MemberList: // A restore names no node.
 		return ScopeOf(p) != AllNodes

@@ -13,14 +13,17 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	cp "github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/stepkit"
 )
 
 // kubeadmScene has the facts of a real kubeadm cluster of three healthy nodes. A case breaks node2.
 type kubeadmScene struct {
 	*etcdops.Facts
-	host *etcdops.NodeFacts
+	host *nodeops.NodeFacts
 	*cp.Node
 }
 
@@ -59,8 +62,8 @@ func (s kubeadmScene) stop(name string) {
 	switch name {
 	case cp.Etcd:
 		s.host.Running, s.host.Journal, s.host.Ports, s.host.Data.Holders, s.host.WAL.Holders = nil, nil, nil, nil, nil
-		s.host.Endpoint = etcdops.EndpointFacts{Asked: true, Error: "connection refused"}
-		s.host.Service.State, s.host.Service.MainPID, s.host.Service.SinceSeconds = etcdops.ServiceStarting, 0, -1
+		s.host.Endpoint = nodeops.EndpointFacts{Asked: true, Error: "connection refused"}
+		s.host.Service.State, s.host.Service.MainPID, s.host.Service.SinceSeconds = nodeops.ServiceStarting, 0, -1
 		fallthrough
 	case cp.APIServer:
 		s.Ready, s.Read, s.Write, s.Deploy = cp.Reply{Failure: cp.FailureRefused}, cp.Reply{Failure: cp.FailureRefused}, cp.DryRun{}, cp.DryRun{}
@@ -119,17 +122,17 @@ func (s kubeadmScene) setNodeIP(ip string) {
 
 // reset leaves node2 with its packages, and with the files that match.
 func (s kubeadmScene) reset(kept string) {
-	room := etcdops.DirFacts{Path: "/var/lib/etcd", FreeBytes: s.host.Data.FreeBytes, TotalBytes: s.host.Data.TotalBytes, FreeInodes: s.host.Data.FreeInodes}
-	*s.host = etcdops.NodeFacts{
-		Node: s.host.Node, Address: s.host.Address, Reachable: true, Host: s.host.Host, Platform: etcdops.PlatformNone, Data: room, WAL: room,
-		Service: etcdops.ServiceFacts{Name: "etcd.service", State: etcdops.ServiceStopped, Missing: true, SinceSeconds: -1},
+	room := nodeops.DirFacts{Path: "/var/lib/etcd", FreeBytes: s.host.Data.FreeBytes, TotalBytes: s.host.Data.TotalBytes, FreeInodes: s.host.Data.FreeInodes}
+	*s.host = nodeops.NodeFacts{
+		Node: s.host.Node, Address: s.host.Address, Reachable: true, Host: s.host.Host, Platform: nodeops.PlatformNone, Data: room, WAL: room,
+		Service: nodeops.ServiceFacts{Name: "etcd.service", State: nodeops.ServiceStopped, Missing: true, SinceSeconds: -1},
 	}
 	files := slices.DeleteFunc(s.Files, func(f cp.File) bool { return !strings.HasSuffix(f.Path, kept) })
 	*s.Node = cp.Node{Name: s.Name, Kubelet: cp.Unit{Name: "kubelet.service", Active: "inactive"}, Runtime: s.Runtime, Files: files}
 }
 
 func (s kubeadmScene) removeMember() {
-	isOwn := func(m etcdops.Member) bool { return m.Name == "node2" }
+	isOwn := func(m nodeops.Member) bool { return m.Name == "node2" }
 	s.Members = slices.DeleteFunc(s.Members, isOwn)
 	for i := range s.Nodes {
 		if e := &s.Nodes[i].Endpoint; e.Answers {
@@ -155,7 +158,7 @@ var consentCases = []struct {
 	{"kubelet masked", func(s kubeadmScene) { s.Kubelet.Active, s.Kubelet.File = "inactive", "masked" }, "Unmask", "masked-unit"},
 	{"runtime masked until the next boot", func(s kubeadmScene) {
 		s.stop(cp.Etcd)
-		s.host.API.State, s.Runtime.Active, s.Runtime.File = etcdops.ServiceStopped, "inactive", "masked-runtime"
+		s.host.API.State, s.Runtime.Active, s.Runtime.File = nodeops.ServiceStopped, "inactive", "masked-runtime"
 	}, "Unmask", "masked-unit"},
 
 	{"typo in etcd's patch version", func(s kubeadmScene) { s.loseImage(cp.Etcd, "3.6.99-0") }, "etcd:3.6.16", ""},
@@ -211,7 +214,7 @@ var consentCases = []struct {
 	{"--node-ip of an interface that is down", func(s kubeadmScene) { s.setNodeIP("192.168.50.3") }, "--node-ip=10.80.19.164", "node-network"},
 	{"--node-ip of a second interface's earlier lease", func(s kubeadmScene) {
 		s.setNodeIP("192.168.50.3")
-		s.host.Host.Addresses = append(s.host.Host.Addresses, etcdops.AddressFacts{IP: "192.168.50.9", Bits: 24, Device: "eth1"})
+		s.host.Host.Addresses = append(s.host.Host.Addresses, nodeops.AddressFacts{IP: "192.168.50.9", Bits: 24, Device: "eth1"})
 	}, "--node-ip=192.168.50.9", ""},
 
 	{"node reset, member left", func(s kubeadmScene) { s.reset("none") }, "node2", ""},
@@ -241,13 +244,13 @@ func TestOnlySideEffectsNeedAPerson(t *testing.T) {
 			if !next.IsRunnable() {
 				return
 			}
-			request := Request{Procedure: next.Procedure, Nodes: next.Nodes, Overrides: map[string]string{}}
+			request := planning.Request{Procedure: next.Procedure, Nodes: next.Nodes, Overrides: map[string]string{}}
 			plan := mustBuild(t, nil, *s.Facts, v, request)
 			if title := english.S(plan.Stages[0].Title); !strings.Contains(title, c.does) || listKinds(plan) != c.asks {
 				t.Errorf("%s: side effects %q, want %q and %q", title, listKinds(plan), c.does, c.asks)
 			}
 			questions, offered := ListQuestions(plan), assessed[slices.IndexFunc(assessed, func(a Assessed) bool { return a.Procedure == next.Procedure })]
-			isBlocked := c.asks != "" && next.Procedure == etcdops.ProcedureFixCause
+			isBlocked := c.asks != "" && next.Procedure == nodeops.ProcedureFixCause
 			if len(questions) != len(plan.SideEffects) || (len(plan.Blocked()) > 0) != isBlocked || (offered.Verdict == Confirm) != isBlocked {
 				t.Errorf("%d questions, %s, blocked by %v", len(questions), offered.Verdict, plan.Blocked())
 			}
@@ -257,7 +260,7 @@ func TestOnlySideEffectsNeedAPerson(t *testing.T) {
 				}
 			}
 			for _, q := range questions {
-				request.Overrides[q.Override] = OverridePhrase(q.Override, plan.Cluster)
+				request.Overrides[q.Override] = stepkit.OverridePhrase(q.Override, plan.Cluster)
 			}
 			if blocked := mustBuild(t, nil, *s.Facts, v, request).Blocked(); len(blocked) > 0 {
 				t.Errorf("with the overrides it is blocked by %v", blocked)
@@ -267,11 +270,11 @@ func TestOnlySideEffectsNeedAPerson(t *testing.T) {
 }
 
 func TestNamingAProcedureImpliesItsSideEffects(t *testing.T) {
-	rejoin, restore := Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}}, Request{Procedure: etcdops.ProcedureSalvage}
+	rejoin, restore := planning.Request{Procedure: nodeops.ProcedureRejoin, Nodes: []string{"master-2"}}, planning.Request{Procedure: nodeops.ProcedureSalvage}
 	remove := func(f *etcdops.Facts) { f.Members = slices.Delete(f.Members, 1, 2) }
 	mask := func(f *etcdops.Facts) { f.Nodes[1].Service.Held = true }
 	for name, c := range map[string]struct {
-		request     Request
+		request     planning.Request
 		change      func(*etcdops.Facts)
 		asks, types string
 	}{
@@ -286,19 +289,19 @@ func TestNamingAProcedureImpliesItsSideEffects(t *testing.T) {
 		"a salvage of a masked one": {restore, mask, "masked-unit", ""},
 		"a salvage of a retired one": {restore, func(f *etcdops.Facts) {
 			remove(f)
-			f.Nodes[1].Platform, f.Nodes[1].Service.State, f.Nodes[1].Service.Enabled = etcdops.PlatformSystemd, etcdops.ServiceStopped, "disabled"
+			f.Nodes[1].Platform, f.Nodes[1].Service.State, f.Nodes[1].Service.Enabled = nodeops.PlatformSystemd, nodeops.ServiceStopped, "disabled"
 		}, "member-list", "member-list"},
-		"an old manifest of etcd": {Request{Procedure: etcdops.ProcedureRestart, Nodes: rejoin.Nodes}, func(f *etcdops.Facts) {
+		"an old manifest of etcd": {planning.Request{Procedure: nodeops.ProcedureRestart, Nodes: rejoin.Nodes}, func(f *etcdops.Facts) {
 			f.Nodes[1].Service.TakenOff = true
 			f.Nodes[0].Env.Values["ETCD_CLIENT_CERT_AUTH"], f.Nodes[2].Env.Values["ETCD_CLIENT_CERT_AUTH"] = "true", "true"
 		}, "manifest-flags", ""},
-		"its moved manifest": {Request{Procedure: etcdops.ProcedureRestart, Nodes: rejoin.Nodes}, func(f *etcdops.Facts) { f.Nodes[1].Service.TakenOff = true }, "", ""},
+		"its moved manifest": {planning.Request{Procedure: nodeops.ProcedureRestart, Nodes: rejoin.Nodes}, func(f *etcdops.Facts) { f.Nodes[1].Service.TakenOff = true }, "", ""},
 		"the package cache":  {relieveOf("master-2"), func(f *etcdops.Facts) { fullDisk(f, 1); f.Nodes[1].Room.OldJournalBytes = 0 }, "", ""},
 		"the journal":        {relieveOf("master-2"), func(f *etcdops.Facts) { fullDisk(f, 1); f.Nodes[1].Room.OldJournalBytes = 1 << 30 }, "deleted-logs", ""},
 	} {
 		f, v := factsOf(3)
 		c.change(&f)
-		in := newPlanner(nil, Stored{Facts: f, Verdict: v}, c.request).In
+		in := newPlanner(nil, planning.Stored{Facts: f, Verdict: v}, c.request).In
 		var typed string
 		for _, rule := range listConsentRules(in) {
 			typed += rule.ID

@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
@@ -24,10 +25,10 @@ import (
 // was made comes last, so that this happens once as a rule.
 //
 // Dropping the history is the point of no return. No key loses its value by it.
-func defrag(pl *planner, r Request) (engine.Plan, error) {
+func defrag(pl *planner, r planning.Request) (engine.Plan, error) {
 	steps := defragSteps{pl.Builder}
 	p := newPlan(pl, r, msg.M("defrag.title"))
-	p.Estimate(Estimate(etcdops.ProcedureDefrag, len(query.MemberNodes(pl.In.Facts))))
+	p.Estimate(Estimate(nodeops.ProcedureDefrag, len(query.MemberNodes(pl.In.Facts))))
 	p.Kept(msg.M("defrag.kept"))
 	p.WayBack(msg.M("defrag.way-back"))
 	p.Guards(defragGuards(pl.In, query.MemberNodes(pl.In.Facts))...)
@@ -114,13 +115,13 @@ func defragGuards(in *planning.Input, nodes []string) []guard.Rule {
 // defragSpace returns what a run puts on the disk of a node, in bytes: the new database beside the
 // old one, as large as what is in use; and a snapshot as large as the whole file where the
 // run keeps one. A disk that is filled by that would take etcd down.
-func defragSpace(in *planning.Input) func(etcdops.Facts, etcdops.NodeFacts) int64 {
+func defragSpace(in *planning.Input) func(etcdops.Facts, nodeops.NodeFacts) int64 {
 	helper, ok := in.ChooseHelper("")
 	if !ok {
 		return defragNeeds
 	}
 	keeps := []string{helper.Node, in.ChooseSecondNode(helper.Node, "")}
-	return func(f etcdops.Facts, n etcdops.NodeFacts) int64 {
+	return func(f etcdops.Facts, n nodeops.NodeFacts) int64 {
 		need := defragNeeds(f, n)
 		if slices.Contains(keeps, n.Node) {
 			need += n.Endpoint.DBSize
@@ -129,4 +130,4 @@ func defragSpace(in *planning.Input) func(etcdops.Facts, etcdops.NodeFacts) int6
 	}
 }
 
-func defragNeeds(_ etcdops.Facts, n etcdops.NodeFacts) int64 { return n.Endpoint.DBSizeInUse }
+func defragNeeds(_ etcdops.Facts, n nodeops.NodeFacts) int64 { return n.Endpoint.DBSizeInUse }

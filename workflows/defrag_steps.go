@@ -10,6 +10,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -64,7 +65,7 @@ func keepFrom(in *planning.Input) int64 {
 // deleted what it had (etcd server/etcdserver/v3_server.go, Compact).
 func (sb defragSteps) compact(via string, nodes []string) engine.Step {
 	s := engine.Step{
-		ID: planning.StepID(StepCompact, via), Node: via, Effect: remote.Change,
+		ID: planning.StepID(planning.StepCompact, via), Node: via, Effect: remote.Change,
 		Title: msg.M("step.compact.title"), Why: msg.M("step.compact.why"), IfItFails: msg.M("step.compact.fail"),
 		Guards: sb.Guards(guard.RequireAllHealthy(), guard.RequireEqualData()),
 		Probe: func(_ context.Context, x *engine.Exec) (engine.Probed, error) {
@@ -104,7 +105,7 @@ func (sb defragSteps) compact(via string, nodes []string) engine.Step {
 // when the plan was made says little: there may have been an election since, and a run may be
 // resumed a day later. Where none of them can take over, that is said, and the member leads on.
 func (sb defragSteps) handOver(ctx context.Context, x *engine.Exec, move engine.NodeCommand, heirs []string) error {
-	leading := func(ctx context.Context) (f etcdops.Facts, e etcdops.EndpointFacts, err error) {
+	leading := func(ctx context.Context) (f etcdops.Facts, e nodeops.EndpointFacts, err error) {
 		f, err = sb.Live.Status(ctx)
 		n, _ := f.NodeByName(move.Node)
 		return f, n.Endpoint, err
@@ -153,7 +154,7 @@ func (sb defragSteps) defragment(node string, heirs []string) engine.Step {
 	}
 	before := sb.In.Node(node).Endpoint.DBSize
 	return engine.Step{
-		ID: planning.StepID(StepDefrag, node), Node: node, Effect: remote.Change,
+		ID: planning.StepID(planning.StepDefrag, node), Node: node, Effect: remote.Change,
 		Title: title, Why: msg.M("step.defrag.why"), IfItFails: msg.M("step.defrag.fail"),
 		Commands: append(commands, sb.On(node, c, err)),
 		Guards:   sb.Guards(guard.RequireAllHealthy(), guard.RequireEqualData(), guard.RequireSpace([]string{node}, defragNeeds)),
@@ -177,7 +178,7 @@ func (sb defragSteps) defragment(node string, heirs []string) engine.Step {
 			}
 			now := n.Endpoint
 			if !now.Answers || !now.Defragmented() && now.DBSize >= before {
-				return msg.Error{Msg: msg.M("defrag.not-smaller", "member", sb.In.Label(node), "free", etcdops.SizeText(now.FreeInside()), "size", etcdops.SizeText(now.DBSize))}
+				return msg.Error{Msg: msg.M("defrag.not-smaller", "member", sb.In.Label(node), "free", nodeops.SizeText(now.FreeInside()), "size", nodeops.SizeText(now.DBSize))}
 			}
 			return nil
 		},
@@ -187,14 +188,14 @@ func (sb defragSteps) defragment(node string, heirs []string) engine.Step {
 // rewritten reports whether a database was defragmented since it had a size. That there is hardly
 // any free space in it does not show that: what a compaction has freed counts as used until
 // something is written, and a full quota refuses that. Once more does no harm.
-func rewritten(now etcdops.EndpointFacts, before int64) bool {
+func rewritten(now nodeops.EndpointFacts, before int64) bool {
 	return now.Defragmented() && now.DBSize < before
 }
 
 // unblocked waits until a member answers again: one that is being defragmented does not, also
 // when it was begun by a novatui that has died since. One whose service is down will not.
-func (sb defragSteps) unblocked(ctx context.Context, x *engine.Exec, node string) (etcdops.NodeFacts, error) {
-	var n etcdops.NodeFacts
+func (sb defragSteps) unblocked(ctx context.Context, x *engine.Exec, node string) (nodeops.NodeFacts, error) {
+	var n nodeops.NodeFacts
 	err := live.Poll(ctx, x, blockedLimit, live.PollInterval, msg.M("defrag.wait.answer", "member", sb.In.Label(node)), func(ctx context.Context) (bool, error) {
 		f, err := sb.Live.Status(ctx)
 		if err != nil {
@@ -211,7 +212,7 @@ func (sb defragSteps) unblocked(ctx context.Context, x *engine.Exec, node string
 func (sb defragSteps) waitServes(node string) engine.Step {
 	label := sb.In.Label(node)
 	return engine.Step{
-		ID: planning.StepID(StepWait, node), Node: node, Effect: remote.Read,
+		ID: planning.StepID(planning.StepWait, node), Node: node, Effect: remote.Read,
 		Title: msg.M("step.wait.title", "member", label), Why: msg.M("defrag.wait.why"), IfItFails: msg.M("step.wait.fail"),
 		Do: func(ctx context.Context, x *engine.Exec) error {
 			return live.Poll(ctx, x, stepkit.HealthyLimit, live.PollInterval, msg.M("wait.healthy", "member", label), func(ctx context.Context) (bool, error) {
@@ -225,9 +226,9 @@ func (sb defragSteps) waitServes(node string) engine.Step {
 
 // shrunk says how large a member's database was when the run was planned, and is now. Only the last
 // verification states it, because a database grows again with its first write.
-func (sb defragSteps) shrunk(n etcdops.NodeFacts) msg.Msg {
+func (sb defragSteps) shrunk(n nodeops.NodeFacts) msg.Msg {
 	return msg.M("defrag.shrunk", "member", sb.In.Label(n.Node),
-		"before", etcdops.SizeText(sb.In.Node(n.Node).Endpoint.DBSize), "after", etcdops.SizeText(n.Endpoint.DBSize))
+		"before", nodeops.SizeText(sb.In.Node(n.Node).Endpoint.DBSize), "after", nodeops.SizeText(n.Endpoint.DBSize))
 }
 
 // disarmNoSpace disarms the alarm. etcdctl disarms all that there are, so it is asked right
@@ -243,7 +244,7 @@ func (sb defragSteps) disarmNoSpace(via string) engine.Step {
 		if err != nil {
 			return nil, err
 		}
-		return etcdops.ParseAlarms(r.Stdout)
+		return nodeops.ParseAlarms(r.Stdout)
 	}
 	return engine.Step{
 		ID: planning.StepID("disarm-nospace", via), Node: via, Effect: remote.Change,
@@ -277,7 +278,7 @@ func (sb defragSteps) tryWrite(via string) engine.Step {
 	put, putErr := h.Etcdctl().PutProbe("@{" + slotLease + "}")
 	revoke, revokeErr := h.Etcdctl().LeaseRevoke("@{" + slotLease + "}")
 	return engine.Step{
-		ID: planning.StepID(StepTestWrite, via), Node: via, Effect: remote.Change,
+		ID: planning.StepID(planning.StepTestWrite, via), Node: via, Effect: remote.Change,
 		Title: msg.M("step.write.title"), Why: msg.M("step.write.why"), IfItFails: msg.M("step.write.fail"),
 		Commands: []engine.NodeCommand{sb.On(via, grant, err), sb.On(via, put, putErr), sb.On(via, revoke, revokeErr)},
 		Probe: func(_ context.Context, x *engine.Exec) (engine.Probed, error) {
@@ -285,7 +286,7 @@ func (sb defragSteps) tryWrite(via string) engine.Step {
 			return stepkit.DoneIf(written, nil)
 		},
 		Do: func(ctx context.Context, x *engine.Exec) error {
-			lease, err := stepkit.RunAndParse(ctx, x, via, grant, etcdops.ParseLease, "writing through")
+			lease, err := stepkit.RunAndParse(ctx, x, via, grant, nodeops.ParseLease, "writing through")
 			if err != nil {
 				return err
 			}
@@ -319,9 +320,9 @@ func (sb defragSteps) roomMade(_ *engine.Exec, f etcdops.Facts) []Proof {
 		}
 		quota := msg.M("proof.line.no-quota")
 		if q := n.Quota(); q > 0 {
-			quota = etcdops.SizeText(q)
+			quota = nodeops.SizeText(q)
 		}
-		evidence = append(evidence, verify.Evidence(n.Node, msg.M("proof.line.room", "size", etcdops.SizeText(n.Endpoint.DBSize), "used", etcdops.SizeText(n.Endpoint.DBSizeInUse), "quota", quota)))
+		evidence = append(evidence, verify.Evidence(n.Node, msg.M("proof.line.room", "size", nodeops.SizeText(n.Endpoint.DBSize), "used", nodeops.SizeText(n.Endpoint.DBSizeInUse), "quota", quota)))
 		less = less || n.Endpoint.DBSize < sb.In.Node(n.Node).Endpoint.DBSize
 	}
 	room := "room"

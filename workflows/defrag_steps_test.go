@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/test/testkit/remotetest"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // ledSite is a cluster whose leader changes when a member is told to hand over. Commands of one
@@ -73,7 +74,7 @@ func TestWhoeverLeadsHandsOver(t *testing.T) {
 			f, v := factsOf(3)
 			var ran []string
 			site := ledSite{facts: &f, refuses: c.refuses, ran: &ran, conn: remotetest.NewConn(t, remote.Node{Name: "master-2"})}
-			pl := newPlanner(site, Stored{Facts: f, Verdict: v}, Request{})
+			pl := newPlanner(site, planning.Stored{Facts: f, Verdict: v}, planning.Request{})
 			site.lead(c.leader)
 			for _, i := range c.ill {
 				f.Nodes[i].Endpoint.Healthy = false

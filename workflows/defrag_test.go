@@ -7,7 +7,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
 )
 
@@ -20,7 +22,7 @@ func quotaFull(f *etcdops.Facts, v *etcdops.Verdict) {
 	v.State = etcdops.ClusterDegraded
 }
 
-func defragRequest() Request { return Request{Procedure: etcdops.ProcedureDefrag} }
+func defragRequest() planning.Request { return planning.Request{Procedure: nodeops.ProcedureDefrag} }
 
 // TestDefragGainIsNoUpperLimit: the figure counts free pages, and the plan compacts before it defragments.
 func TestDefragGainIsNoUpperLimit(t *testing.T) {
@@ -55,7 +57,7 @@ func TestDefragForbids(t *testing.T) {
 		}, "all-healthy", ""},
 		"a learner": {func(f *etcdops.Facts, v *etcdops.Verdict) {
 			f.Members[1].Learner, v.Members[1].Member.Learner = true, true
-			v.Members[1].State, v.Members[1].Healthy = etcdops.StateLearner, false
+			v.Members[1].State, v.Members[1].Healthy = nodeops.StateLearner, false
 		}, "all-healthy", ""},
 		"a host does not answer": {func(f *etcdops.Facts, _ *etcdops.Verdict) { f.Nodes[2].Reachable = false }, "hosts-reachable", ""},
 		"the alarm CORRUPT": {func(f *etcdops.Facts, _ *etcdops.Verdict) {
@@ -130,7 +132,7 @@ func TestDefragIsOfferedWhereItHelps(t *testing.T) {
 			if c.alarm {
 				e.Alarms = []string{etcdops.AlarmNoSpace}
 			}
-			listed := slices.ContainsFunc(Assess(f, v), func(a Assessed) bool { return a.Procedure == etcdops.ProcedureDefrag })
+			listed := slices.ContainsFunc(Assess(f, v), func(a Assessed) bool { return a.Procedure == nodeops.ProcedureDefrag })
 			if listed != c.want {
 				t.Errorf("listed: %t, want %t", listed, c.want)
 			}
@@ -160,7 +162,7 @@ func TestHistoryThatStays(t *testing.T) {
 		if c.alarm {
 			quotaFull(&f, &v)
 		}
-		if got := keepFrom(newPlanner(nil, Stored{Facts: f, Verdict: v}, Request{}).In); got != c.want {
+		if got := keepFrom(newPlanner(nil, planning.Stored{Facts: f, Verdict: v}, planning.Request{}).In); got != c.want {
 			t.Errorf("%s: kept from revision %d on, want %d", name, got, c.want)
 		}
 	}
@@ -171,7 +173,7 @@ func TestHistoryThatStays(t *testing.T) {
 func TestRoomMadeIsTold(t *testing.T) {
 	f, v := factsOf(3)
 	quotaFull(&f, &v)
-	pl := newPlanner(nil, Stored{Facts: f, Verdict: v}, Request{})
+	pl := newPlanner(nil, planning.Stored{Facts: f, Verdict: v}, planning.Request{})
 	after, _ := factsOf(3)
 	for i := range after.Nodes {
 		after.Nodes[i].Endpoint.DBSize, after.Nodes[i].Endpoint.DBSizeInUse = 120<<20, 119<<20
@@ -188,7 +190,7 @@ func TestRoomMadeIsTold(t *testing.T) {
 func TestDefragWithoutOthers(t *testing.T) {
 	f, v := factsOf(3)
 	quotaFull(&f, &v)
-	f.Nodes = append(f.Nodes, etcdops.NodeFacts{Node: "master-9", Address: "10.0.0.9"})
+	f.Nodes = append(f.Nodes, nodeops.NodeFacts{Node: "master-9", Address: "10.0.0.9"})
 	p := mustBuild(t, noSite{}, f, v, defragRequest())
 	if len(p.Stages) == 0 {
 		t.Errorf("refused: %+v", p.Guards)
@@ -211,7 +213,7 @@ func TestOnlyASmallerFileWasDefragmented(t *testing.T) {
 		"just compacted, and told": {2 << 30, 1 << 30, false},
 		"defragmented":             {1 << 30, 1 << 30, true},
 	} {
-		now := etcdops.EndpointFacts{Answers: true, DBSize: c.size, DBSizeInUse: c.used}
+		now := nodeops.EndpointFacts{Answers: true, DBSize: c.size, DBSizeInUse: c.used}
 		if got := rewritten(now, 2<<30); got != c.want {
 			t.Errorf("%s: %t", name, got)
 		}
@@ -223,7 +225,7 @@ func TestDefragIsReportedInThePastTense(t *testing.T) {
 	quotaFull(&f, &v)
 	for _, stage := range mustBuild(t, noSite{}, f, v, defragRequest()).Stages {
 		for _, step := range stage.Steps {
-			if kind, _ := About(step.ID); kind == StepDefrag && step.Title.Done().ID == step.Title.ID {
+			if kind, _ := planning.About(step.ID); kind == planning.StepDefrag && step.Title.Done().ID == step.Title.ID {
 				t.Errorf("%s has no past tense", step.Title.ID)
 			}
 		}

@@ -2,6 +2,7 @@ package workflows
 
 import (
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/planning"
@@ -24,7 +25,7 @@ func describeDiscarded(d *Discarded, path string) []msg.Msg {
 	const shown = 20
 	var lost []msg.Msg
 	shortened := false
-	add := func(id string, n int, named []objects.Object) {
+	add := func(id string, n int, named []kubeobject.Object) {
 		if n > 0 {
 			lost = append(lost, msg.M(id, "n", n, "revision", d.Revision, "objects", listNames(named, shown, n), "all", listNames(named, n, n)))
 		}
@@ -40,7 +41,7 @@ func describeDiscarded(d *Discarded, path string) []msg.Msg {
 }
 
 // listNames returns the names of at most limit objects, and an ellipsis if that is not the total.
-func listNames(named []objects.Object, limit, total int) (names []string) {
+func listNames(named []kubeobject.Object, limit, total int) (names []string) {
 	for _, o := range named[:min(len(named), limit)] {
 		names = append(names, remote.OneLine(o.String()))
 	}

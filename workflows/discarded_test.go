@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 )
 
 func TestDiscardedObjectsAreNamedOrSaidToBeUnknown(t *testing.T) {
 	many := &Discarded{Revision: 90, Counts: objects.Counts{Changed: 30}}
 	for i := range 25 {
-		many.Named.Changed = append(many.Named.Changed, objects.Object{Kind: "Node", Name: fmt.Sprint("n\n", i)})
+		many.Named.Changed = append(many.Named.Changed, kubeobject.Object{Kind: "Node", Name: fmt.Sprint("n\n", i)})
 	}
 	for want, d := range map[string]*Discarded{
 		"19, …, To list all of them: novatui snapshot diff '/a b' '/a b' --until 90": many,

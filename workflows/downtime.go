@@ -6,7 +6,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // describeDowntime says whether etcd keeps its quorum while the stages stop members. It returns nothing if they stop
@@ -17,14 +19,14 @@ func describeDowntime(stages []engine.Stage, v etcdops.Verdict) msg.Msg {
 	for _, stage := range stages {
 		down := maps.Clone(stopped) // A restarted member is back before the next one's turn.
 		for _, step := range stage.Steps {
-			switch kind, node := About(step.ID); kind {
-			case StepStop:
+			switch kind, node := planning.About(step.ID); kind {
+			case planning.StepStop:
 				stopped[node], down[node], stopsEtcd = true, true, true
-			case StepStart:
+			case planning.StepStart:
 				delete(stopped, node)
-			case StepRestart:
+			case planning.StepRestart:
 				down[node], stopsEtcd = true, true
-			case StepAPIOff, StepReloadAPI:
+			case planning.StepAPIOff, planning.StepReloadAPI:
 				stopsAPI = true
 			default:
 			}
@@ -56,4 +58,4 @@ func countHealthyVoters(v etcdops.Verdict, nodes map[string]bool) (count int) {
 	return count
 }
 
-func hasDiverged(m etcdops.MemberVerdict) bool { return m.State == etcdops.StateInconsistent }
+func hasDiverged(m etcdops.MemberVerdict) bool { return m.State == nodeops.StateInconsistent }

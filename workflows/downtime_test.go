@@ -4,12 +4,14 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 func TestDowntimeFollowsTheQuorum(t *testing.T) {
 	f, degraded := needsRejoin()
-	rejoin := mustBuild(t, noSite{}, f, degraded, Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}})
+	rejoin := mustBuild(t, noSite{}, f, degraded, planning.Request{Procedure: nodeops.ProcedureRejoin, Nodes: []string{"master-2"}})
 	if got := rejoin.Downtime.ID; got != "ui.plan.downtime.none" {
 		t.Errorf("replacing a member that is down: %q", got)
 	}
@@ -21,7 +23,7 @@ func TestDowntimeFollowsTheQuorum(t *testing.T) {
 		{healthy, "restart", "ui.plan.downtime.partial"},
 		{healthy, "stop", "ui.plan.downtime.cluster"},
 		{healthy, "env", ""},
-		{etcdops.Verdict{Quorum: healthy.Quorum, Members: []etcdops.MemberVerdict{{State: etcdops.StateInconsistent}}}, "restart", ""},
+		{etcdops.Verdict{Quorum: healthy.Quorum, Members: []etcdops.MemberVerdict{{State: nodeops.StateInconsistent}}}, "restart", ""},
 		{etcdops.Verdict{Quorum: etcdops.Quorum{Voters: 3, Healthy: 1, Needed: 2, Holds: true}}, "restart", ""},
 		{degraded, "restart", "ui.plan.downtime.cluster"},
 		{etcdops.Verdict{State: etcdops.ClusterQuorumLost}, "restart", "ui.plan.downtime.already"},

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/query"
@@ -43,7 +43,7 @@ func (d *draft) Guards(rules ...guard.Rule) { d.Builder.Guards(d.pl.Guards(rules
 
 // Estimate states how long the run takes, given its time with a small database.
 func (d *draft) Estimate(own time.Duration) {
-	var source etcdops.Snapshot
+	var source nodeops.Snapshot
 	if in := d.pl.In; len(in.Snapshots) > 0 {
 		source = in.Snapshots[0]
 	}
@@ -75,7 +75,7 @@ func (d *draft) finish() (engine.Plan, error) {
 	if final {
 		return refused, nil
 	}
-	if errors.Is(d.pl.Err(), etcdops.ErrToolMissing) {
+	if errors.Is(d.pl.Err(), nodeops.ErrToolMissing) {
 		refused.Guards = append(refused.Guards, engine.Finding{ID: "tools", Title: stepkit.GuardTitle("tools"), Result: engine.Block, Reason: query.ExplainToolError(d.pl.Err())})
 		return refused, nil
 	}

@@ -13,8 +13,10 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // TestPlansOfEarlierVersions: what earlier versions have stored is read, and each step by which they changed
@@ -70,11 +72,11 @@ func unzipped(t *testing.T, file string) []byte {
 // planningSite finds what a saved plan found.
 type planningSite struct {
 	noSite
-	saved Stored
+	saved planning.Stored
 }
 
-func (s planningSite) Inspect(_ context.Context, _ etcdops.Facts, node, _ string, _ []etcdops.Snapshot) (etcdops.Snapshot, error) {
-	return s.saved.Snapshots[slices.IndexFunc(s.saved.Snapshots, func(x etcdops.Snapshot) bool { return x.Node == node })], nil
+func (s planningSite) Inspect(_ context.Context, _ etcdops.Facts, node, _ string, _ []nodeops.Snapshot) (nodeops.Snapshot, error) {
+	return s.saved.Snapshots[slices.IndexFunc(s.saved.Snapshots, func(x nodeops.Snapshot) bool { return x.Node == node })], nil
 }
 
 func (planningSite) FindCopies(_ context.Context, f etcdops.Facts, _ bool) (etcdops.Facts, error) {
@@ -89,7 +91,7 @@ func (planningSite) Equip(_ context.Context, f etcdops.Facts) etcdops.Facts { re
 
 // reapplyEarlier applies a plan of an earlier version to the cluster that it was made for, after change has altered
 // the plan or the cluster.
-func reapplyEarlier(t *testing.T, file string, change func(saved *engine.Plan, now *Stored)) (engine.Plan, error) {
+func reapplyEarlier(t *testing.T, file string, change func(saved *engine.Plan, now *planning.Stored)) (engine.Plan, error) {
 	t.Helper()
 	saved, err := engine.DecodePlan(unzipped(t, file))
 	if err != nil {
@@ -107,10 +109,10 @@ func TestSavedPlansOfEarlierVersionsApply(t *testing.T) {
 	}
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
-			if plan, err := reapplyEarlier(t, file, func(*engine.Plan, *Stored) {}); err != nil || len(plan.Stages) == 0 {
+			if plan, err := reapplyEarlier(t, file, func(*engine.Plan, *planning.Stored) {}); err != nil || len(plan.Stages) == 0 {
 				t.Errorf("unchanged cluster: %d stages, %v", len(plan.Stages), err)
 			}
-			_, err := reapplyEarlier(t, file, func(_ *engine.Plan, now *Stored) { now.Facts.Nodes[0].Host.MachineID = "reimaged" })
+			_, err := reapplyEarlier(t, file, func(_ *engine.Plan, now *planning.Stored) { now.Facts.Nodes[0].Host.MachineID = "reimaged" })
 			if !errors.Is(err, engine.ErrPlanStale) || engine.Explain(err).ID != "advice.changed" {
 				t.Errorf("changed cluster: %v", err)
 			}
@@ -145,12 +147,12 @@ func TestSavedPlanThatMeansSomethingElse(t *testing.T) {
 		"another order":     func(p *engine.Plan) { slices.Reverse(p.Stages) },
 		"an unknown option": func(p *engine.Plan) { p.Input = bytes.Replace(p.Input, []byte("{"), []byte(`{"gently":true,`), 1) },
 	} {
-		_, err := reapplyEarlier(t, file, func(saved *engine.Plan, _ *Stored) { change(saved) })
+		_, err := reapplyEarlier(t, file, func(saved *engine.Plan, _ *planning.Stored) { change(saved) })
 		if !errors.Is(err, engine.ErrPlanStale) || engine.Explain(err).ID != "saved-plan.other-version" || strings.Contains(err.Error(), "cluster changed") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	_, err := reapplyEarlier(t, file, func(_ *engine.Plan, now *Stored) {
+	_, err := reapplyEarlier(t, file, func(_ *engine.Plan, now *planning.Stored) {
 		for i := range now.Verdict.Members {
 			now.Verdict.Members[i].Leader = now.Verdict.Members[i].Healthy && !now.Verdict.Members[i].Leader
 		}

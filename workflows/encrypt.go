@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -20,10 +21,10 @@ var ciphers = []string{"aescbc", "aesgcm"}
 
 // encrypt switches OpenShift's encryption at rest on, or off, and waits until every object is written anew. Its
 // operators do the work. What they have begun they end, so the way back is the other procedure.
-func encrypt(pl *planner, r Request) (engine.Plan, error) {
+func encrypt(pl *planner, r planning.Request) (engine.Plan, error) {
 	cipher, title := cmp.Or(r.Cipher, ciphers[0]), msg.M("encrypt.title")
-	if r.Procedure == etcdops.ProcedureDecrypt {
-		cipher, title = etcdops.NoCipher, msg.M("decrypt.title")
+	if r.Procedure == nodeops.ProcedureDecrypt {
+		cipher, title = nodeops.NoCipher, msg.M("decrypt.title")
 	}
 	p := newPlan(pl, r, title)
 	p.Estimate(Estimate(r.Procedure, 1))
@@ -54,7 +55,7 @@ func encrypt(pl *planner, r Request) (engine.Plan, error) {
 }
 
 func encryptGuards(in *planning.Input, _ []string) []guard.Rule {
-	differs := guard.RequireEncryptionChange(in.Request.Procedure == etcdops.ProcedureEncrypt)
+	differs := guard.RequireEncryptionChange(in.Request.Procedure == nodeops.ProcedureEncrypt)
 	return append([]guard.Rule{differs, guard.RequireEncryptionSettled()}, operatorRules(in, guard.RequireOperators())...)
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/encryption"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
 )
@@ -24,7 +25,7 @@ func checkEncryption(ctx context.Context, site Site, in *planning.Input) encrypt
 		return encryption.Check{}
 	}
 	source, listed := locateData(in)
-	configured := slices.ContainsFunc(in.Facts.Nodes, func(n etcdops.NodeFacts) bool { return n.KeyFile != "" })
+	configured := slices.ContainsFunc(in.Facts.Nodes, func(n nodeops.NodeFacts) bool { return n.KeyFile != "" })
 	// The check reads the data once more, which a cluster without encryption is spared.
 	needless := !configured && len(listed.Sealed) == 0 &&
 		(listed.Condition == etcddb.Whole && listed.Kind != etcddb.Member || len(query.ListAPIServers(in.Facts)) == 0)
@@ -40,7 +41,7 @@ func locateData(in *planning.Input) (encryption.Location, etcdops.Copy) {
 		listed, _ := in.ChosenCopy(in.Facts)
 		return encryption.Location{Node: in.Snapshots[0].Node, Path: in.Snapshots[0].Path}, listed
 	}
-	if in.Request.Procedure != etcdops.ProcedureSalvage {
+	if in.Request.Procedure != nodeops.ProcedureSalvage {
 		return encryption.Location{}, etcdops.Copy{}
 	}
 	n, _ := in.SalvageSource()

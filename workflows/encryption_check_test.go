@@ -14,8 +14,10 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/encryption"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	et "github.com/novatui/novatui/test/testkit/encryptiontest"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/stepkit"
 )
 
@@ -67,7 +69,7 @@ func TestEncryptionConfigIsReplacedAndReverted(t *testing.T) {
 	}
 	et.WriteSnapshot(t, dir+"/etcd.db", et.Load(t).Values)
 	et.WriteArchive(t, dir+"/node.tar.gz", map[string]string{"./etc/enc.yaml": et.Original})
-	p := mustBuild(t, keySite{dir: dir}, f, v, Request{Procedure: etcdops.ProcedureSalvage})
+	p := mustBuild(t, keySite{dir: dir}, f, v, planning.Request{Procedure: nodeops.ProcedureSalvage})
 	if final, typed := blocks(p); len(final) > 0 || !slices.Equal(typed, []string{"encryption-keys"}) {
 		t.Fatalf("blocked by %v, %v", final, typed)
 	}
@@ -123,8 +125,8 @@ func TestEncryptionConfigIsReplacedAndReverted(t *testing.T) {
 		t.Errorf("a config that was not checked is read: %s", out)
 	}
 
-	undone := &Undone{Facts: f, Verdict: v, Request: Request{Procedure: etcdops.ProcedureSalvage, Tag: p.Tag}, Begun: begun[:2]}
-	back := newPlanner(nil, Stored{Facts: f, Verdict: v, Undone: undone}, Request{Tag: "20261103-150000"})
+	undone := &planning.Undone{Facts: f, Verdict: v, Request: planning.Request{Procedure: nodeops.ProcedureSalvage, Tag: p.Tag}, Begun: begun[:2]}
+	back := newPlanner(nil, planning.Stored{Facts: f, Verdict: v, Undone: undone}, planning.Request{Tag: "20261103-150000"})
 	for _, s := range (stepkit.Encryption{Builder: back.Builder}).Revert() {
 		perform(&s, "")
 	}

@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
@@ -69,7 +70,7 @@ func (sb restoreSteps) waitRestored(node string) engine.Step {
 	wait := s.Do
 	s.Do = func(ctx context.Context, x *engine.Exec) error {
 		err := wait(ctx, x)
-		if errors.Is(err, ErrCrashed) && x.Refresh(ctx) == nil {
+		if errors.Is(err, stepkit.ErrCrashed) && x.Refresh(ctx) == nil {
 			if f, v := sb.Live.Latest(); crashedOnSource(f, v, node) {
 				return errors.Join(err, x.Set(slotCorruptSource, node))
 			}
@@ -101,7 +102,7 @@ func (o Opened) FailedSources(state engine.State) []etcdops.FailedSource {
 	}
 	in, f := o.input(), o.Before.Facts
 	var failed []etcdops.FailedSource
-	saved := etcdops.Snapshot{ContentSHA256: state.Values[planning.SlotSum], SHA256: state.Values[planning.SlotSum]}
+	saved := nodeops.Snapshot{ContentSHA256: state.Values[planning.SlotSum], SHA256: state.Values[planning.SlotSum]}
 	saved.Revision, _ = strconv.ParseInt(state.Values[planning.SlotRevision], 10, 64) // 0 where the run did not get so far
 	saved.SizeBytes, _ = strconv.ParseInt(state.Values[planning.SlotSize], 10, 64)
 	saved.ContentBytes = saved.SizeBytes
@@ -118,7 +119,7 @@ func (o Opened) FailedSources(state engine.State) []etcdops.FailedSource {
 		saved.Node = n.Node
 		failed = append(failed, etcdops.FailedSource{Run: state.Run, Node: n.Node, Copy: c.Copy, Log: n.Log})
 		if saved.Revision > 0 { // the member gave a snapshot, so the fault is in its database and not in its log
-			db := etcdops.Snapshot{Node: n.Node, Path: path.Join(n.Data.Actual(), "member/snap/db"), Own: true, Revision: c.Revision}
+			db := nodeops.Snapshot{Node: n.Node, Path: path.Join(n.Data.Actual(), "member/snap/db"), Own: true, Revision: c.Revision}
 			failed = append(failed, etcdops.FailedSource{Run: state.Run, Node: n.Node, Path: db.Path, File: db, Copy: c.Copy})
 		}
 	}

@@ -8,8 +8,10 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 func TestOnlyCorruptDataBlamesTheSource(t *testing.T) {
@@ -38,11 +40,11 @@ func TestSalvageRefusesACorruptDatabase(t *testing.T) {
 	for condition, want := range map[etcddb.Condition]bool{etcddb.Whole: false, etcddb.Damaged: true, etcddb.Torn: true} {
 		f, v := factsOf(3)
 		loseAll(&f, &v)
-		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureSalvage, Nodes: []string{"master-1"}}
+		v.Recommended = etcdops.Recommendation{Procedure: nodeops.ProcedureSalvage, Nodes: []string{"master-1"}}
 		f.Copies = etcdops.CopiesFacts{LookedAt: f.CollectedAt, List: []etcdops.Copy{
 			{Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Data, Path: "/db", Condition: condition, Error: "page 7"}},
 		}}
-		p := mustBuild(t, noSite{}, f, v, Request{Procedure: etcdops.ProcedureSalvage})
+		p := mustBuild(t, noSite{}, f, v, planning.Request{Procedure: nodeops.ProcedureSalvage})
 		refused := slices.ContainsFunc(p.Guards, func(g engine.Finding) bool {
 			return g.Reason.ID == "guard.salvage.corrupt" && g.Result == engine.Block && g.Override == "" && g.Fact == "page 7"
 		})

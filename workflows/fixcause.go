@@ -6,20 +6,22 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/sideeffect"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/fixcause"
+	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
 )
 
 // fixCause performs the actions of the causes on some nodes: it corrects, copies or moves files of the control plane, copies
 // images, and starts or restarts what reads them. It never touches etcd's data.
-func fixCause(pl *planner, r Request) (engine.Plan, error) {
+func fixCause(pl *planner, r planning.Request) (engine.Plan, error) {
 	if unfixable := query.Without(r.Nodes, fixcause.FilterFixable(pl.In.Verdict, r.Nodes)); len(unfixable) > 0 || len(r.Nodes) == 0 {
 		return engine.Plan{}, badRequest(msg.M("fix.request.nothing", "nodes", unfixable))
 	}
 	p := newPlan(pl, r, msg.M("fix-cause.title", "nodes", r.Nodes))
-	p.Estimate(Estimate(etcdops.ProcedureFixCause, len(r.Nodes)))
+	p.Estimate(Estimate(nodeops.ProcedureFixCause, len(r.Nodes)))
 	p.Kept(msg.M("fix.kept", "dir", fixcause.KeepDir(pl.In, r.Nodes[0], r.Tag)))
 	masks := slices.ContainsFunc(listSideEffects(pl.In), func(e sideeffect.Effect) bool { return e.Kind == sideeffect.MaskedUnit })
 	p.WayBack(msg.M("fix.way-back", "held", fixcause.KeepsEtcdDown(pl.In.Verdict, r.Nodes), "masks", masks))
@@ -28,7 +30,7 @@ func fixCause(pl *planner, r Request) (engine.Plan, error) {
 	return p.finish()
 }
 
-func rollbackFix(pl *planner, r Request) (engine.Plan, error) {
+func rollbackFix(pl *planner, r planning.Request) (engine.Plan, error) {
 	p := pl.newRollback(r)
 	p.Guards(fixcause.ListRollbackGuards(pl.In)...)
 	p.stages = fixcause.Steps{Builder: pl.Builder}.BuildRollback()
@@ -39,7 +41,7 @@ func estimateFix(nodes int) time.Duration { return time.Duration(nodes) * 30 * t
 
 // listFixable returns the nodes on which the recommended fix-cause has actions. Without any it stays advice.
 func listFixable(f etcdops.Facts, v etcdops.Verdict) []string {
-	if v.Recommended.Procedure != etcdops.ProcedureFixCause || f.Platform().Foreign() || f.Platform().Traits().Operated {
+	if v.Recommended.Procedure != nodeops.ProcedureFixCause || f.Platform().Foreign() || f.Platform().Traits().Operated {
 		return nil
 	}
 	return fixcause.FilterFixable(v, v.Recommended.Nodes)

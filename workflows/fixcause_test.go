@@ -8,26 +8,28 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/action"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/guardtest"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 const etcdManifest = "/etc/kubernetes/manifests/etcd.yaml"
 
-var fixOnSecond = Request{Procedure: etcdops.ProcedureFixCause, Nodes: []string{"master-2"}}
+var fixOnSecond = planning.Request{Procedure: nodeops.ProcedureFixCause, Nodes: []string{"master-2"}}
 
 // stopKubelet returns a kubeadm cluster in which nothing runs on master-2.
 func stopKubelet() (etcdops.Facts, etcdops.Verdict) {
 	f, v := guardtest.NewFacts(3)
 	inPods(&f)
-	f.Nodes[1].Service, f.Nodes[1].Endpoint = etcdops.ServiceFacts{Name: "static pod etcd", State: etcdops.ServiceStopped}, etcdops.EndpointFacts{}
+	f.Nodes[1].Service, f.Nodes[1].Endpoint = nodeops.ServiceFacts{Name: "static pod etcd", State: nodeops.ServiceStopped}, nodeops.EndpointFacts{}
 	f.ControlPlane.Nodes = []controlplane.Node{{Name: "master-2", Manifests: []controlplane.Manifest{{Path: etcdManifest}}}}
 	v.State, v.Members[1].Healthy = etcdops.ClusterDegraded, false
 	v.Causes = []etcdops.Cause{{
 		ID: "kubelet-down", Node: "master-2", Confidence: etcdops.Certain, Title: msg.M("plane.kubelet-stopped.title"),
 		Actions: []action.Action{{Kind: action.StartUnit, Name: "kubelet"}},
 	}}
-	v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: fixOnSecond.Nodes}
+	v.Recommended = etcdops.Recommendation{Procedure: nodeops.ProcedureFixCause, Nodes: fixOnSecond.Nodes}
 	return f, v
 }
 
@@ -73,7 +75,7 @@ func TestCauseWithoutActionsStaysAdvice(t *testing.T) {
 	f, v := stopKubelet()
 	v.Causes[0].Actions = nil
 	advised, assessed := Advise(f, v, nil)
-	if _, offered := findAssessed(assessed, etcdops.ProcedureFixCause); offered || ChooseNext(advised, assessed).IsRunnable() {
+	if _, offered := findAssessed(assessed, nodeops.ProcedureFixCause); offered || ChooseNext(advised, assessed).IsRunnable() {
 		t.Error("fix-cause is offered")
 	}
 }

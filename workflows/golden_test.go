@@ -16,9 +16,11 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 var updateGolden = flag.Bool("golden-update", false, "write the golden plans")
@@ -27,7 +29,7 @@ var updateGolden = flag.Bool("golden-update", false, "write the golden plans")
 type goldenCase struct {
 	members int
 	spoil   func(*etcdops.Facts, *etcdops.Verdict)
-	request Request
+	request planning.Request
 }
 
 // goldenCases are every procedure, on each platform and in the states that change its plan.
@@ -37,7 +39,7 @@ func goldenCases() map[string]goldenCase {
 			down(f, v, i, brokenDB)
 		}
 	}
-	salvage := Request{Procedure: etcdops.ProcedureSalvage}
+	salvage := planning.Request{Procedure: nodeops.ProcedureSalvage}
 	return map[string]goldenCase{
 		"restart": {3, func(f *etcdops.Facts, v *etcdops.Verdict) { down(f, v, 1, etcdops.Cause{}) }, restartOf("master-2")},
 		"restart-without-quorum": {3, func(f *etcdops.Facts, v *etcdops.Verdict) {
@@ -69,7 +71,7 @@ func goldenCases() map[string]goldenCase {
 		"salvage-without-gone-machines": {3, func(f *etcdops.Facts, v *etcdops.Verdict) {
 			silence(f, v, 1)
 			silence(f, v, 2)
-		}, Request{Procedure: etcdops.ProcedureSalvage, Gone: []string{"master-2", "master-3"}}},
+		}, planning.Request{Procedure: nodeops.ProcedureSalvage, Gone: []string{"master-2", "master-3"}}},
 		"restore": {3, loseAll, restoreFrom("master-1")},
 		"restore-of-five": {5, func(f *etcdops.Facts, v *etcdops.Verdict) {
 			broken(f, v, 0, 1, 2, 3, 4)
@@ -84,8 +86,8 @@ func goldenCases() map[string]goldenCase {
 			for i := range f.Nodes {
 				f.Nodes[i].Host.Staging = true
 			}
-		}, Request{Procedure: etcdops.ProcedurePractice}},
-		"pods-postrestore": {3, afterRestore, Request{Procedure: etcdops.ProcedurePostRestore, DeleteNodes: []string{"worker-lost"}}},
+		}, planning.Request{Procedure: nodeops.ProcedurePractice}},
+		"pods-postrestore": {3, afterRestore, planning.Request{Procedure: nodeops.ProcedurePostRestore, DeleteNodes: []string{"worker-lost"}}},
 		"defrag":           {3, quotaFull, defragRequest()},
 		"defrag-of-one":    {1, quotaFull, defragRequest()},
 		"pods-defrag": {3, func(f *etcdops.Facts, v *etcdops.Verdict) {
@@ -162,7 +164,7 @@ func goldenCases() map[string]goldenCase {
 			listMembers(f)
 			silence(f, v, 2)
 			move(f, v, 0, 1)
-		}, Request{Procedure: etcdops.ProcedureSalvage, Gone: []string{"master-3"}}},
+		}, planning.Request{Procedure: nodeops.ProcedureSalvage, Gone: []string{"master-3"}}},
 	}
 }
 
@@ -174,7 +176,7 @@ func TestGoldenPlans(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f, v := factsOf(c.members)
 			c.spoil(&f, &v)
-			p := mustBuild(t, noSite{found: []etcdops.Snapshot{goodSnapshot("master-1")}}, f, v, c.request)
+			p := mustBuild(t, noSite{found: []nodeops.Snapshot{goodSnapshot("master-1")}}, f, v, c.request)
 			if len(p.Stages) == 0 {
 				t.Fatalf("no stages; guards %+v", p.Guards)
 			}
@@ -183,7 +185,7 @@ func TestGoldenPlans(t *testing.T) {
 				return // nothing of it can be taken back
 			}
 			compareGolden(t, name+"-rollback", planText(rollbackOf(t, f, v, p)))
-			if f.Platform() == etcdops.PlatformSystemd {
+			if f.Platform() == nodeops.PlatformSystemd {
 				p.Basis = inSystemdsWords(t, p.Basis)
 				compareGolden(t, name+"-rollback", planText(rollbackOf(t, f, v, p)))
 			}
@@ -194,7 +196,7 @@ func TestGoldenPlans(t *testing.T) {
 // inPods makes a cluster one of kubeadm, with an API server beside each member.
 func inPods(f *etcdops.Facts) {
 	for i := range f.Nodes {
-		f.Nodes[i].Platform = etcdops.PlatformKubeadm
+		f.Nodes[i].Platform = nodeops.PlatformKubeadm
 	}
 	besideAPI(f)
 }
@@ -202,7 +204,7 @@ func inPods(f *etcdops.Facts) {
 // besideAPI puts an API server beside each member, in a static pod.
 func besideAPI(f *etcdops.Facts) {
 	for i := range f.Nodes {
-		f.Nodes[i].APIServer, f.Nodes[i].API = etcdops.APIServerPod, etcdops.ServiceFacts{State: etcdops.ServiceRunning}
+		f.Nodes[i].APIServer, f.Nodes[i].API = nodeops.APIServerPod, nodeops.ServiceFacts{State: nodeops.ServiceRunning}
 	}
 }
 

@@ -3,6 +3,7 @@ package workflows
 import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
@@ -27,10 +28,10 @@ func (o Opened) ShouldGoneComeBack() []msg.Msg {
 // fewer failures, and nothing of it looks broken.
 func (o Opened) ReplaceGone(now etcdops.Verdict, flags string) []msg.Msg {
 	q, before := now.Quorum, o.Before.Verdict.Quorum.Voters
-	if q.Voters == 0 || len(o.Gone()) == 0 || q.Spare() >= majority.CountSpare(before) || now.Recommended.Procedure == etcdops.ProcedureJoin {
+	if q.Voters == 0 || len(o.Gone()) == 0 || q.Spare() >= majority.CountSpare(before) || now.Recommended.Procedure == nodeops.ProcedureJoin {
 		return nil
 	}
-	if how, theirs := o.Before.Facts.Platform().Traits().Theirs[etcdops.ProcedureJoin]; theirs {
+	if how, theirs := o.Before.Facts.Platform().Traits().Theirs[nodeops.ProcedureJoin]; theirs {
 		return []msg.Msg{how}
 	}
 	line := "novatui plan join --node NAME"

@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
@@ -12,7 +13,7 @@ import (
 
 // requireQuorumLost binds guard.RequireQuorumLost to the plan.
 func requireQuorumLost(in *planning.Input) guard.Rule {
-	return guard.RequireQuorumLost(in.Facts, notTheirs(in), in.Request.Procedure == etcdops.ProcedurePractice)
+	return guard.RequireQuorumLost(in.Facts, notTheirs(in), in.Request.Procedure == nodeops.ProcedurePractice)
 }
 
 // reconciler: something else than the service may start what we stop on these nodes. A second
@@ -25,7 +26,7 @@ func reconciler(in *planning.Input, nodes []string) guard.Rule {
 				return guard.Block(msg.M("guard.reconciler.rival", "node", n.Node, "path", n.Service.Rival, "of", "etcd"))
 			}
 			for _, p := range n.Plane {
-				if p.Rival != "" && slices.Contains(off, n.Node) && (p.Name == etcdops.APIServerName || slices.Contains(in.WatchersToStop(), p.Name)) {
+				if p.Rival != "" && slices.Contains(off, n.Node) && (p.Name == nodeops.APIServerName || slices.Contains(in.WatchersToStop(), p.Name)) {
 					return guard.Block(msg.M("guard.reconciler.rival", "node", n.Node, "path", p.Rival, "of", p.Name))
 				}
 			}
@@ -43,7 +44,7 @@ func (o Opened) Gone() []string { return o.input().Gone() }
 // WithoutSay lists the machines that do not count for the majority that grants a run its lease. A backup changes nothing
 // that they could be asked about, and is needed most when they are silent.
 func (o Opened) WithoutSay() []string {
-	if o.Request.Procedure == etcdops.ProcedureBackup {
+	if o.Request.Procedure == nodeops.ProcedureBackup {
 		return o.Quiet()
 	}
 	return o.Gone()

@@ -9,9 +9,11 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
 )
 
@@ -19,8 +21,8 @@ import (
 func silence(f *etcdops.Facts, v *etcdops.Verdict, i int) {
 	down(f, v, i, etcdops.Cause{})
 	n := &f.Nodes[i]
-	*n = etcdops.NodeFacts{Node: n.Node, Address: n.Address, ErrorKind: remote.FailureSilent, Error: "no route to host"}
-	v.Members[i].State, v.Members[i].Sound, v.Members[i].SoundKnown = etcdops.StateUnreachable, false, false
+	*n = nodeops.NodeFacts{Node: n.Node, Address: n.Address, ErrorKind: remote.FailureSilent, Error: "no route to host"}
+	v.Members[i].State, v.Members[i].Sound, v.Members[i].SoundKnown = nodeops.StateUnreachable, false, false
 }
 
 // TestOnlyASilentMachineMayBeGone: whatever answers is not gone, and no phrase makes it so.
@@ -49,7 +51,7 @@ func TestEachMachineHasItsPhrase(t *testing.T) {
 	f, v := factsOf(3)
 	silence(&f, &v, 1)
 	silence(&f, &v, 2)
-	pl := newPlanner(nil, Stored{Facts: f, Verdict: v}, Request{})
+	pl := newPlanner(nil, planning.Stored{Facts: f, Verdict: v}, planning.Request{})
 	pl.In.Request.Gone = []string{"master-2", "master-3"}
 	for i, g := range pl.Guards(goneRules(pl.In)...) {
 		if found, host := g.Check(), pl.In.Request.Gone[i]; found.ID != "gone:"+host || found.Override != host+" is gone" {
@@ -61,9 +63,9 @@ func TestEachMachineHasItsPhrase(t *testing.T) {
 func TestGoneIsForProceduresThatCanDoWithout(t *testing.T) {
 	f, v := factsOf(3)
 	silence(&f, &v, 2)
-	for _, r := range []Request{
-		{Procedure: etcdops.ProcedureRestart, Nodes: []string{"master-2"}, Gone: []string{"master-3"}},
-		{Procedure: etcdops.ProcedureSalvage, Gone: []string{"master-9"}},
+	for _, r := range []planning.Request{
+		{Procedure: nodeops.ProcedureRestart, Nodes: []string{"master-2"}, Gone: []string{"master-3"}},
+		{Procedure: nodeops.ProcedureSalvage, Gone: []string{"master-9"}},
 	} {
 		if _, err := Build(t.Context(), noSite{}, f, v, r); !errors.Is(err, ErrRequest) {
 			t.Errorf("%+v: %v", r, err)
@@ -87,7 +89,7 @@ func TestMemberOnNoneOfTheNodes(t *testing.T) {
 	twin := *stranger
 	twin.ID = "a9"
 	f.Members = append(f.Members, twin)
-	if _, err := Build(t.Context(), noSite{}, f, v, Request{Procedure: etcdops.ProcedureRemove, Nodes: []string{"etcd4"}}); !errors.Is(err, ErrRequest) {
+	if _, err := Build(t.Context(), noSite{}, f, v, planning.Request{Procedure: nodeops.ProcedureRemove, Nodes: []string{"etcd4"}}); !errors.Is(err, ErrRequest) {
 		t.Errorf("two of one name: %v", err)
 	}
 	if m, listed := query.FindMember(f, "a9"); !listed || m.ID != "a9" {
@@ -101,7 +103,7 @@ func TestGivenUpMachineIsBack(t *testing.T) {
 	f, v := factsOf(3)
 	silence(&f, &v, 1)
 	silence(&f, &v, 2)
-	pl := newPlanner(nil, Stored{Facts: f, Verdict: v}, Request{Procedure: etcdops.ProcedureSalvage, Gone: []string{"master-2", "master-3"}, Tag: "20261103-140314"})
+	pl := newPlanner(nil, planning.Stored{Facts: f, Verdict: v}, planning.Request{Procedure: nodeops.ProcedureSalvage, Gone: []string{"master-2", "master-3"}, Tag: "20261103-140314"})
 	whole, _ := factsOf(3)
 	for name, c := range map[string]struct {
 		change func(*etcdops.Facts)
@@ -136,7 +138,7 @@ func TestLostOneAfterTheOther(t *testing.T) {
 	f.Nodes[0].Endpoint.Healthy, f.Nodes[0].Endpoint.LeaderID = false, ""
 	v = diagnosis.Diagnose(f)
 	for _, a := range Assess(f, v) {
-		if a.Procedure == etcdops.ProcedureSalvage && (a.Verdict != Confirm || !slices.Equal(a.Gone, []string{"master-2", "master-3"})) {
+		if a.Procedure == nodeops.ProcedureSalvage && (a.Verdict != Confirm || !slices.Equal(a.Gone, []string{"master-2", "master-3"})) {
 			t.Errorf("%s without %v: %s", a.Verdict, a.Gone, a.Why)
 		}
 	}

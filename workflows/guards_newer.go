@@ -9,8 +9,9 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/backupfile"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
@@ -98,7 +99,7 @@ func whyUnread(f etcdops.Facts, node string, own etcdops.Copy) any {
 
 // isWiped reports whether a node has only what a failed start leaves in an empty data directory: no WAL, and a database
 // without a bucket for keys.
-func isWiped(n etcdops.NodeFacts, own etcdops.Copy) bool {
+func isWiped(n nodeops.NodeFacts, own etcdops.Copy) bool {
 	return !n.WAL.HasWAL && own.Unreadable != nil && own.Unreadable.Cause == backupfile.CauseOtherBolt
 }
 
@@ -121,7 +122,7 @@ func fateOf(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcd
 	how, own, r := compareWithKept(in, f, stays, node)
 	keep, _ := stays(f)
 	agrees := how == goesCovered || how == goesHeld || isSameCopy(own, keep)
-	if agrees && in.Request.Procedure == etcdops.ProcedureRejoin && isInWrongCluster(in.Verdict, keep) {
+	if agrees && in.Request.Procedure == nodeops.ProcedureRejoin && isInWrongCluster(in.Verdict, keep) {
 		return goesUnread, own, r
 	}
 	return how, own, r
@@ -129,7 +130,7 @@ func fateOf(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcd
 
 func isInWrongCluster(v etcdops.Verdict, c etcdops.Copy) bool {
 	holder, _ := v.MemberOn(c.Node)
-	return c.Kind == etcddb.Member && holder.State == etcdops.StateWrongCluster
+	return c.Kind == etcddb.Member && holder.State == nodeops.StateWrongCluster
 }
 
 func compareWithKept(in *planning.Input, f etcdops.Facts, stays func(etcdops.Facts) (etcdops.Copy, bool), node string) (fate, etcdops.Copy, etcddb.Relation) {
@@ -245,8 +246,8 @@ func firstObjects(o etcddb.Only, n int) []string {
 
 // formatKey returns the name of a key's object, or the key if it has none.
 func formatKey(key string) string {
-	short := etcdops.ShortKey(key)
-	if o, ok := objects.Of(strings.TrimSuffix(key, "/"+short), key); ok {
+	short := nodeops.ShortKey(key)
+	if o, ok := kubeobject.Of(strings.TrimSuffix(key, "/"+short), key); ok {
 		return o.String()
 	}
 	return short
@@ -280,8 +281,8 @@ func notTheirs(in *planning.Input) bool {
 
 // setsAside reports whether a procedure sets data of members aside, so that all copies
 // have to be known before.
-func setsAside(p etcdops.Procedure) bool {
-	return planning.Replaces(p) || p == etcdops.ProcedureRejoin
+func setsAside(p nodeops.Procedure) bool {
+	return planning.Replaces(p) || p == nodeops.ProcedureRejoin
 }
 
 // newerThanSnapshot is newerDataExists for a restore. Where the chosen file could not be compared, its
@@ -356,7 +357,7 @@ func newerByRevision(in *planning.Input, f etcdops.Facts, v etcdops.Verdict) gua
 	}
 	for _, m := range v.Members {
 		n, _ := f.NodeByName(m.Node)
-		if m.State == etcdops.StateWrongCluster && m.SoundKnown && !m.Sound {
+		if m.State == nodeops.StateWrongCluster && m.SoundKnown && !m.Sound {
 			continue // what it serves is worth nothing here
 		}
 		if n.Endpoint.Answers && revision == 0 {
@@ -371,7 +372,7 @@ func newerByRevision(in *planning.Input, f etcdops.Facts, v etcdops.Verdict) gua
 		}
 	}
 	files := diagnosis.OwnDatabases(f, v.Causes)
-	if len(files) > 0 && !slices.ContainsFunc(in.Snapshots, func(s etcdops.Snapshot) bool { return s.CopiedDB }) {
+	if len(files) > 0 && !slices.ContainsFunc(in.Snapshots, func(s nodeops.Snapshot) bool { return s.CopiedDB }) {
 		return guard.BlockOverridable(msg.M("guard.newer-data-exists.database", "node", files[0].Node, "path", files[0].Path))
 	}
 	return guard.Pass(msg.M("guard.newer-data-exists.pass"))

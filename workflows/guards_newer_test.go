@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
@@ -51,7 +52,7 @@ func TestNothingNewerGoesUnsaid(t *testing.T) {
 				{Reference: true, Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Member, Condition: etcddb.Whole, Kubernetes: theirs}},
 				{To: c.to, Copy: etcddb.Copy{Node: "master-3", Kind: etcddb.Data, Path: "/db", Condition: etcddb.Whole, Kubernetes: etcddb.Kubernetes{UID: c.kubernetes}}},
 			}}
-			p := mustBuild(t, noSite{}, f, v, Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-3"}})
+			p := mustBuild(t, noSite{}, f, v, planning.Request{Procedure: nodeops.ProcedureRejoin, Nodes: []string{"master-3"}})
 			if got := findingOf(t, p, "newer-data-exists"); got.Result != c.result || got.Reason.ID != c.reason || (got.Override != "") != (c.result == engine.Block) {
 				t.Errorf("the guard says %+v", got)
 			}
@@ -103,7 +104,7 @@ func TestOlderSnapshotBesideANewerOne(t *testing.T) {
 		{Reference: true, Copy: etcddb.Copy{Node: "master-2", Kind: etcddb.Snapshot, Path: "/newest.db", Condition: etcddb.Whole}},
 		{To: older, Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Snapshot, Path: archive, Condition: etcddb.Whole}},
 	}}
-	p := mustBuild(t, noSite{found: []etcdops.Snapshot{goodSnapshot("master-1")}}, f, v, restoreFrom("master-1"))
+	p := mustBuild(t, noSite{found: []nodeops.Snapshot{goodSnapshot("master-1")}}, f, v, restoreFrom("master-1"))
 	got := findingOf(t, p, "newer-data-exists")
 	if got.Result != engine.Warn || got.Reason.ID != "guard.newer-data-exists.file" || got.Reason.Args["path"] != "/newest.db" {
 		t.Errorf("the guard says %+v", got)
@@ -116,13 +117,13 @@ func TestOlderSnapshotBesideANewerOne(t *testing.T) {
 func TestSuggestedRestoreKeepsTheOptions(t *testing.T) {
 	f, v := factsOf(3)
 	newer := etcdops.Copy{Copy: etcddb.Copy{Node: "master-2", Path: "/newest.db"}}
-	for want, r := range map[string]Request{
-		"master-2:/newest.db":                 {Rescue: &Rescue{}, Replay: Replay{BaseRevision: 5}},
-		"master-2:/newest.db --gone master-3": {Replay: Replay{BaseRevision: 5}, Gone: []string{"master-3"}},
-		"":                                    {Replay: Replay{BaseRevision: 5, Discarded: &Discarded{Revision: 9}}},
+	for want, r := range map[string]planning.Request{
+		"master-2:/newest.db":                 {Rescue: &Rescue{}, Replay: planning.Replay{BaseRevision: 5}},
+		"master-2:/newest.db --gone master-3": {Replay: planning.Replay{BaseRevision: 5}, Gone: []string{"master-3"}},
+		"":                                    {Replay: planning.Replay{BaseRevision: 5, Discarded: &Discarded{Revision: 9}}},
 	} {
-		r.Procedure = etcdops.ProcedureRestore
-		if got := formatRestoreArguments(planning.NewInput(Stored{Facts: f, Verdict: v}, r), newer); got != want {
+		r.Procedure = nodeops.ProcedureRestore
+		if got := formatRestoreArguments(planning.NewInput(planning.Stored{Facts: f, Verdict: v}, r), newer); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -166,7 +167,7 @@ func TestFateOf(t *testing.T) {
 		reference := func(etcdops.Facts) (etcdops.Copy, bool) {
 			return etcdops.Copy{Copy: c.stays, Reference: true}, c.stays.Node != ""
 		}
-		if got, _, _ := fateOf(newPlanner(nil, Stored{Facts: f}, Request{}).In, f, reference, "master-2"); got != c.want {
+		if got, _, _ := fateOf(newPlanner(nil, planning.Stored{Facts: f}, planning.Request{}).In, f, reference, "master-2"); got != c.want {
 			t.Errorf("%s: fate %d, want %d", name, got, c.want)
 		}
 	}
@@ -178,11 +179,11 @@ func TestMemberOfAnotherClusterBoundsNoLoss(t *testing.T) {
 		{Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Member, Condition: etcddb.Whole}, Reference: true},
 		{Copy: etcddb.Copy{Node: "master-2", Kind: etcddb.Member, Condition: etcddb.Whole}, To: etcddb.Relation{Line: etcddb.Newer, First: someKeys}},
 	}
-	in := newPlanner(nil, Stored{Facts: f}, Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}}).In
+	in := newPlanner(nil, planning.Stored{Facts: f}, planning.Request{Procedure: nodeops.ProcedureRejoin, Nodes: []string{"master-2"}}).In
 	if got := stateRejoinLoss(in).Kind; got == dataloss.Unknown {
 		t.Fatalf("beside its own cluster, the loss is %s", got)
 	}
-	in.Verdict.Members = []etcdops.MemberVerdict{{Node: "master-1", State: etcdops.StateWrongCluster}}
+	in.Verdict.Members = []etcdops.MemberVerdict{{Node: "master-1", State: nodeops.StateWrongCluster}}
 	if got := stateRejoinLoss(in).Kind; got != dataloss.Unknown {
 		t.Errorf("beside another cluster, the loss is %s", got)
 	}
@@ -196,7 +197,7 @@ func TestSalvageOfADivergedMemberDoesNotNameItsRevision(t *testing.T) {
 			{Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Member, Condition: etcddb.Whole}, Reference: true},
 			{Copy: etcddb.Copy{Node: "master-2", Kind: etcddb.Member, Condition: etcddb.Whole}, To: etcddb.Relation{Line: line, Common: 385, First: someKeys}},
 		}
-		s := AssessLoss(f, v, Request{Procedure: etcdops.ProcedureSalvage, Nodes: []string{"master-2"}}, etcdops.Snapshot{}, "")
+		s := AssessLoss(f, v, planning.Request{Procedure: nodeops.ProcedureSalvage, Nodes: []string{"master-2"}}, nodeops.Snapshot{}, "")
 		if text := msg.New("en").S(s.Summary); s.AfterRevision != bound || strings.Contains(text, "406") != (bound == 406) {
 			t.Errorf("%s: the bound is %d, want %d: %s", line, s.AfterRevision, bound, text)
 		}
@@ -205,9 +206,9 @@ func TestSalvageOfADivergedMemberDoesNotNameItsRevision(t *testing.T) {
 
 func TestSalvageOfAnEmptiedMemberDoesNotNameItsRevision(t *testing.T) {
 	f, v := factsOf(2)
-	f.Nodes[0].Data.DBUsedBytes, f.Nodes[0].Endpoint = 1<<30, etcdops.EndpointFacts{}
+	f.Nodes[0].Data.DBUsedBytes, f.Nodes[0].Endpoint = 1<<30, nodeops.EndpointFacts{}
 	f.Nodes[1].Data.DBUsedBytes, f.Nodes[1].Endpoint.Revision, f.Nodes[1].Endpoint.Healthy = 1<<14, 406, false
-	s := AssessLoss(f, v, Request{Procedure: etcdops.ProcedureSalvage, Nodes: []string{"master-2"}}, etcdops.Snapshot{}, "")
+	s := AssessLoss(f, v, planning.Request{Procedure: nodeops.ProcedureSalvage, Nodes: []string{"master-2"}}, nodeops.Snapshot{}, "")
 	if text := msg.New("en").S(s.Summary); s.Kind != dataloss.Unknown || strings.Contains(text, "406") {
 		t.Errorf("the loss is %s: %s", s.Kind, text)
 	}
@@ -221,8 +222,8 @@ func TestEmptyMemberThatAcceptsWritesBoundsNoLoss(t *testing.T) {
 			{Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Member, Condition: etcddb.Whole}, Reference: true},
 			{Copy: etcddb.Copy{Node: "master-2", Kind: etcddb.Member, Condition: etcddb.Whole, Revision: 1}, To: etcddb.Relation{Line: etcddb.Foreign}},
 		}
-		in := newPlanner(nil, Stored{Facts: f}, Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}}).In
-		in.Verdict.Members = []etcdops.MemberVerdict{{Node: "master-2", State: etcdops.StateWrongCluster}}
+		in := newPlanner(nil, planning.Stored{Facts: f}, planning.Request{Procedure: nodeops.ProcedureRejoin, Nodes: []string{"master-2"}}).In
+		in.Verdict.Members = []etcdops.MemberVerdict{{Node: "master-2", State: nodeops.StateWrongCluster}}
 		if got := stateRejoinLoss(in).Kind; got != want {
 			t.Errorf("serving %t: the loss is %s, want %s", serves, got, want)
 		}

@@ -3,7 +3,7 @@ package workflows
 import (
 	"testing"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/guardtest"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
@@ -15,7 +15,7 @@ func TestNoRevisionsAreCountedFromAnUnreadSnapshot(t *testing.T) {
 	facts.Nodes[0].Endpoint.Revision = 878
 	for revision, want := range map[int64]string{0: "guard.newer-data-exists.any", 1: "guard.newer-data-exists.live"} {
 		in := &planning.Input{}
-		in.Snapshots = []etcdops.Snapshot{{Revision: revision}}
+		in.Snapshots = []nodeops.Snapshot{{Revision: revision}}
 		if got := newerByRevision(in, facts, verdict); got.Status != engine.Block || got.Reason.ID != want {
 			t.Errorf("revision %d: got %+v, want a block with %s", revision, got, want)
 		}

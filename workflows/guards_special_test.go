@@ -3,7 +3,7 @@ package workflows
 import (
 	"testing"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -12,7 +12,7 @@ func TestOpenShiftIsNotRestoredAtNewAddresses(t *testing.T) {
 	f, v := factsOf(3)
 	f.Config.Platform = "openshift"
 	move(&f, &v, 1)
-	for name, want := range map[etcdops.Procedure]bool{etcdops.ProcedureRestore: true, etcdops.ProcedureRestart: false} {
+	for name, want := range map[nodeops.Procedure]bool{nodeops.ProcedureRestore: true, nodeops.ProcedureRestart: false} {
 		p, _ := procedureOf(name)
 		rule, refused := notHere(p, f)
 		got := rule.Evaluate(f, v)
@@ -27,7 +27,7 @@ func TestRunOfAnotherMachineHasNoPhrase(t *testing.T) {
 	c := newGuardState()
 	down(&c.base.Facts, &c.base.Verdict, 1, brokenDB)
 	c.stop(1)
-	c.plan(etcdops.ProcedureRejoin)
+	c.plan(nodeops.ProcedureRejoin)
 	if got, _ := c.planner().taken(c.request.Nodes); got.Result != engine.Pass {
 		t.Fatalf("before any change: %+v", got)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/guardtest"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -18,8 +19,8 @@ import (
 type guardState struct {
 	etcdops.Facts
 	verdict etcdops.Verdict
-	base    Stored
-	request Request
+	base    planning.Stored
+	request planning.Request
 	// begun are the steps of the run that is resumed or rolled back, and done says that it has ended.
 	begun []string
 	done  bool
@@ -56,25 +57,25 @@ func TestEveryGuardHasRow(t *testing.T) {
 }
 
 func newGuardState() *guardState {
-	c := &guardState{request: Request{Procedure: etcdops.ProcedureRestore, Tag: guardTag}}
+	c := &guardState{request: planning.Request{Procedure: nodeops.ProcedureRestore, Tag: guardTag}}
 	c.Facts, c.verdict = factsOf(3)
 	c.base.Facts, c.base.Verdict = factsOf(3)
 	return c
 }
 
-func (c *guardState) node() *etcdops.NodeFacts { return &c.Nodes[1] }
+func (c *guardState) node() *nodeops.NodeFacts { return &c.Nodes[1] }
 
-func (c *guardState) planned() *etcdops.NodeFacts { return &c.base.Facts.Nodes[1] }
+func (c *guardState) planned() *nodeops.NodeFacts { return &c.base.Facts.Nodes[1] }
 
 func (c *guardState) member() *etcdops.MemberVerdict { return &c.verdict.Members[1] }
 
 // plan makes the request one for the second node.
-func (c *guardState) plan(p etcdops.Procedure) {
+func (c *guardState) plan(p nodeops.Procedure) {
 	c.request.Procedure, c.request.Nodes = p, []string{guardNode}
 }
 
 // begin records steps on the second node.
-func (c *guardState) begin(kinds ...StepKind) {
+func (c *guardState) begin(kinds ...planning.StepKind) {
 	for _, kind := range kinds {
 		c.begun = append(c.begun, planning.StepID(kind, guardNode))
 	}
@@ -96,7 +97,7 @@ func disconnect(c *guardState) { c.node().Reachable = false }
 
 // addRival puts a second manifest of a part of the control plane on the second node.
 func (c *guardState) addRival(part string) {
-	c.node().Plane = []etcdops.PlaneFacts{{Name: part, Rival: "/etc/kubernetes/manifests/copy.yaml"}}
+	c.node().Plane = []nodeops.PlaneFacts{{Name: part, Rival: "/etc/kubernetes/manifests/copy.yaml"}}
 }
 
 // useScript plans a restore by OpenShift's script on the second node.
@@ -105,13 +106,13 @@ func useScript(c *guardState) {
 	for i := range c.Nodes {
 		c.Nodes[i].OpenShift.HasOC = true
 	}
-	c.planned().OpenShift.Scripts = []string{etcdops.RestoreScript, etcdops.QuorumScript}
-	c.base.Snapshots = []etcdops.Snapshot{{Node: guardNode, Revision: 900, Pair: etcdops.Pair{Whole: true}}}
+	c.planned().OpenShift.Scripts = []string{nodeops.RestoreScript, nodeops.QuorumScript}
+	c.base.Snapshots = []nodeops.Snapshot{{Node: guardNode, Revision: 900, Pair: nodeops.Pair{Whole: true}}}
 }
 
 func logInAsRoot(c *guardState) {
 	c.Auth = etcdops.AuthFacts{
-		Enabled: true, Client: etcdops.AuthUser{Access: etcdops.AccessNoUser}, Login: etcdops.AuthUser{Name: "root", Access: etcdops.AccessRoot},
+		Enabled: true, Client: nodeops.AuthUser{Access: nodeops.AccessNoUser}, Login: nodeops.AuthUser{Name: "root", Access: nodeops.AccessRoot},
 	}
 	c.base.Facts.Auth = c.Auth
 }
@@ -119,9 +120,9 @@ func logInAsRoot(c *guardState) {
 // restoreUsers plans to restore data in which authentication is enabled for the user of the nodes' certificates.
 func restoreUsers(c *guardState) {
 	for i := range c.Nodes {
-		c.Nodes[i].Certs = []etcdops.CertFacts{{Use: "client", Name: []string{"CN=admin"}}}
+		c.Nodes[i].Certs = []nodeops.CertFacts{{Use: "client", Name: []string{"CN=admin"}}}
 	}
-	c.base.Snapshots = []etcdops.Snapshot{{Node: guardNode, Path: "/a.db"}}
+	c.base.Snapshots = []nodeops.Snapshot{{Node: guardNode, Path: "/a.db"}}
 	auth := etcddb.Auth{Enabled: true, Roots: []string{"admin", "root"}}
 	c.base.Facts.Copies.List = []etcdops.Copy{{Copy: etcddb.Copy{Node: guardNode, Path: "/a.db", Auth: auth}}}
 }
@@ -148,16 +149,16 @@ var planRows = []guardRow{
 		Rule:  func(c *guardState) guard.Rule { return reconciler(c.planner().In, []string{guardNode}) },
 		Cases: []guardCase{
 			refuses("second manifest of etcd", "reconciler.rival", func(c *guardState) { c.node().Service.Rival = "/etc/kubernetes/manifests/copy.yaml" }),
-			refuses("of the API server", "reconciler.rival", func(c *guardState) { c.addRival(etcdops.APIServerName) }),
+			refuses("of the API server", "reconciler.rival", func(c *guardState) { c.addRival(nodeops.APIServerName) }),
 			refuses("of the scheduler", "reconciler.rival", func(c *guardState) { c.addRival("kube-scheduler") }),
-			passes("of an API server that stays on", "reconciler.pass", func(c *guardState) { c.addRival(etcdops.APIServerName); c.plan(etcdops.ProcedureDefrag) }),
-			passes("of a scheduler that stays on", "reconciler.pass", func(c *guardState) { c.addRival("kube-scheduler"); c.plan(etcdops.ProcedureReaddress) }),
-			passes("one manifest", "reconciler.pass", func(c *guardState) { c.node().Plane = []etcdops.PlaneFacts{{Name: etcdops.APIServerName}} }),
+			passes("of an API server that stays on", "reconciler.pass", func(c *guardState) { c.addRival(nodeops.APIServerName); c.plan(nodeops.ProcedureDefrag) }),
+			passes("of a scheduler that stays on", "reconciler.pass", func(c *guardState) { c.addRival("kube-scheduler"); c.plan(nodeops.ProcedureReaddress) }),
+			passes("one manifest", "reconciler.pass", func(c *guardState) { c.node().Plane = []nodeops.PlaneFacts{{Name: nodeops.APIServerName}} }),
 			warns("etcd without a unit", "reconciler.warn", func(c *guardState) {
-				c.node().Service.Missing, c.node().Running = true, []etcdops.ProcessFacts{{PID: 4711}}
+				c.node().Service.Missing, c.node().Running = true, []nodeops.ProcessFacts{{PID: 4711}}
 			}),
 			passes("no unit and no etcd", "reconciler.pass", func(c *guardState) { c.node().Service.Missing = true }),
-			passes("etcd with its unit", "reconciler.pass", func(c *guardState) { c.node().Running = []etcdops.ProcessFacts{{PID: 4711}} }),
+			passes("etcd with its unit", "reconciler.pass", func(c *guardState) { c.node().Running = []nodeops.ProcessFacts{{PID: 4711}} }),
 		},
 	},
 	{
@@ -172,7 +173,7 @@ var planRows = []guardRow{
 			passes("without the script", "vendor-way.each", func(c *guardState) { c.base.Snapshots[0].Pair.Whole = false }),
 			passes("the script replaces the API server", "vendor-way.script", func(c *guardState) {
 				n := c.planned()
-				n.OpenShift.Scripts, n.OpenShift.RestorePod, n.API.Unsupervised = []string{etcdops.RestoreScript}, true, true
+				n.OpenShift.Scripts, n.OpenShift.RestorePod, n.API.Unsupervised = []string{nodeops.RestoreScript}, true, true
 			}),
 			passes("no podman, and no script", "vendor-way.each", func(c *guardState) { c.base.Snapshots[0].Pair.Whole, c.node().OpenShift.NoPodman = false, true }),
 			passes("no snapshot chosen", "vendor-way.later", func(c *guardState) { c.base.Snapshots, c.planned().API.Unsupervised = nil, true }),
@@ -187,11 +188,11 @@ var planRows = []guardRow{
 		Setup: logInAsRoot,
 		Rule:  func(c *guardState) guard.Rule { return authRules(c.planner().In)[0] },
 		Cases: []guardCase{
-			refuses("a rejoin without root", "etcd-auth.block", func(c *guardState) { c.Auth.Login.Access = etcdops.AccessDenied; c.plan(etcdops.ProcedureRejoin) }),
-			asks("a restore without root", "etcd-auth.unverified", func(c *guardState) { c.Auth.Login.Access = etcdops.AccessDenied }),
-			asks("no login", "etcd-auth.unverified", func(c *guardState) { c.Auth.Login = etcdops.AuthUser{} }),
+			refuses("a rejoin without root", "etcd-auth.block", func(c *guardState) { c.Auth.Login.Access = nodeops.AccessDenied; c.plan(nodeops.ProcedureRejoin) }),
+			asks("a restore without root", "etcd-auth.unverified", func(c *guardState) { c.Auth.Login.Access = nodeops.AccessDenied }),
+			asks("no login", "etcd-auth.unverified", func(c *guardState) { c.Auth.Login = nodeops.AuthUser{} }),
 			warns("login not checked", "etcd-auth.unchecked", func(c *guardState) { c.Auth.Login.Access = "" }),
-			passes("the certificate is root", "etcd-auth.certificate", func(c *guardState) { c.Auth.Client.Access = etcdops.AccessRoot }),
+			passes("the certificate is root", "etcd-auth.certificate", func(c *guardState) { c.Auth.Client.Access = nodeops.AccessRoot }),
 			passes("users in the snapshot too", "etcd-auth.login", restoreUsers),
 		},
 	},
@@ -212,7 +213,7 @@ var planRows = []guardRow{
 		Cases: []guardCase{
 			refuses("its etcd responds", "stayed-away.block", func(c *guardState) { c.node().Endpoint.Answers = true }),
 			refuses("back with its log", "stayed-away.block", func(c *guardState) { c.node().Reachable, c.node().WAL.HasWAL = true, true }),
-			refuses("back and running", "stayed-away.block", func(c *guardState) { c.node().Reachable, c.node().Service.State = true, etcdops.ServiceRunning }),
+			refuses("back and running", "stayed-away.block", func(c *guardState) { c.node().Reachable, c.node().Service.State = true, nodeops.ServiceRunning }),
 			refuses("an old member was unmasked", "stayed-away.block", func(c *guardState) { c.node().Endpoint.Answers, c.Nodes[0].Service.Held = true, false }),
 			refuses("the new cluster is still masked", "stayed-away.block", func(c *guardState) {
 				c.node().Endpoint.Answers, c.Nodes[0].Env.Values["ETCD_INITIAL_CLUSTER_TOKEN"] = true, c.planner().In.RestoredToken()
@@ -236,10 +237,10 @@ var planRows = []guardRow{
 		Setup: func(c *guardState) { c.base.Verdict.Quorum.Holds = false },
 		Rule:  func(c *guardState) guard.Rule { return resumeSalvage(c) },
 		Cases: []guardCase{
-			refuses("unmasked", "served-since.released", func(c *guardState) { c.begin(StepStop) }),
-			passes("still masked", "served-since.pass", func(c *guardState) { c.begin(StepStop); c.node().Service.Held = true }),
-			passes("unreachable", "served-since.pass", func(c *guardState) { c.begin(StepStop); disconnect(c) }),
-			passes("service unseen", "served-since.pass", func(c *guardState) { c.begin(StepStop); c.node().Service.State = "" }),
+			refuses("unmasked", "served-since.released", func(c *guardState) { c.begin(planning.StepStop) }),
+			passes("still masked", "served-since.pass", func(c *guardState) { c.begin(planning.StepStop); c.node().Service.Held = true }),
+			passes("unreachable", "served-since.pass", func(c *guardState) { c.begin(planning.StepStop); disconnect(c) }),
+			passes("service unseen", "served-since.pass", func(c *guardState) { c.begin(planning.StepStop); c.node().Service.State = "" }),
 			asks("written to", "served-since.block", func(c *guardState) { c.node().Endpoint.Revision++ }),
 			passes("written to, as was known", "served-since.pass", func(c *guardState) { c.node().Endpoint.Revision++; c.base.Verdict.Quorum.Holds = true }),
 			passes("earlier revision unknown", "served-since.pass", func(c *guardState) { c.planned().Endpoint.Revision = 0 }),
@@ -253,7 +254,7 @@ var someKeys = etcddb.Only{Changes: 7, Objects: []string{"/registry/a/b/1"}}
 func compareData(c *guardState) {
 	c.stop(0, 1, 2)
 	c.Nodes[0].Data.HasDB, c.Nodes[2].Data.HasDB = false, false
-	c.base.Snapshots = []etcdops.Snapshot{{Node: "master-1", Path: "/a.db", Revision: 1000}}
+	c.base.Snapshots = []nodeops.Snapshot{{Node: "master-1", Path: "/a.db", Revision: 1000}}
 	c.Copies.List = []etcdops.Copy{
 		{Reference: true, Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Snapshot, Path: "/a.db"}},
 		{To: etcddb.Relation{Line: etcddb.Older}, Copy: etcddb.Copy{Node: guardNode, Kind: etcddb.Data, Path: "/db"}},
@@ -299,8 +300,8 @@ var newerRows = []guardRow{
 			}),
 			passes("it is what stays", "newer-data-exists.none", func(c *guardState) { c.Copies.List[0].Reference, c.Copies.List[1].Reference = false, true }),
 			warns("compared with another cluster's member", "newer-data-exists.unread", func(c *guardState) {
-				c.request.Procedure, c.Copies.List[0].Kind = etcdops.ProcedureRejoin, etcddb.Member
-				c.base.Verdict.Members = []etcdops.MemberVerdict{{Node: "master-1", State: etcdops.StateWrongCluster}}
+				c.request.Procedure, c.Copies.List[0].Kind = nodeops.ProcedureRejoin, etcddb.Member
+				c.base.Verdict.Members = []etcdops.MemberVerdict{{Node: "master-1", State: nodeops.StateWrongCluster}}
 			}),
 			warns("nothing is known to stay", "newer-data-exists.unread", func(c *guardState) { c.Copies.List[0].Reference = false }),
 			warns("not listed, but serving", "newer-data-exists.unread", func(c *guardState) { c.Copies.List, c.node().Data.HasDB, c.node().Endpoint.Answers = nil, false, true }),
@@ -335,7 +336,7 @@ var newerRows = []guardRow{
 	},
 	{
 		Func: "newerThanSnapshot", ID: "newer-data-exists",
-		Setup: func(c *guardState) { c.base.Snapshots = []etcdops.Snapshot{{Revision: 1000}} },
+		Setup: func(c *guardState) { c.base.Snapshots = []nodeops.Snapshot{{Revision: 1000}} },
 		Rule:  func(c *guardState) guard.Rule { return newerThanSnapshot(c.planner().In) },
 		Cases: []guardCase{
 			asks("no snapshot chosen", "newer-data-exists.any", func(c *guardState) { c.base.Snapshots = nil }),
@@ -344,13 +345,13 @@ var newerRows = []guardRow{
 			asks("a damaged member is ahead", "newer-data-exists.live", func(c *guardState) { c.node().Endpoint.Revision++; c.member().Sound = false }),
 			asks("it is ahead, and perhaps sound", "newer-data-exists.live", func(c *guardState) {
 				c.node().Endpoint.Revision++
-				c.member().State, c.member().Sound, c.member().SoundKnown = etcdops.StateWrongCluster, false, false
+				c.member().State, c.member().Sound, c.member().SoundKnown = nodeops.StateWrongCluster, false, false
 			}),
 			passes("it is ahead in another cluster", "newer-data-exists.pass", func(c *guardState) {
 				c.node().Endpoint.Revision++
-				c.member().State, c.member().Sound = etcdops.StateWrongCluster, false
+				c.member().State, c.member().Sound = nodeops.StateWrongCluster, false
 			}),
-			asks("that may be the right one", "newer-data-exists.live", func(c *guardState) { c.node().Endpoint.Revision++; c.member().State = etcdops.StateWrongCluster }),
+			asks("that may be the right one", "newer-data-exists.live", func(c *guardState) { c.node().Endpoint.Revision++; c.member().State = nodeops.StateWrongCluster }),
 			asks("a sound member is stopped", "newer-data-exists.stopped", func(c *guardState) { c.stop(1) }),
 			passes("a broken member is stopped", "newer-data-exists.pass", loseData),
 			asks("only its WAL is broken", "newer-data-exists.database", func(c *guardState) {

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -83,7 +84,7 @@ func (i Incident) doing() msg.Msg {
 		return i.addLoss(msg.M("incident.repaired", "what", i.Repaired.Done(), "time", timeOfDay(i.At, i.Facts.CollectedAt)))
 	case r.Why.Zero():
 		return msg.M("incident.looking")
-	case r.Procedure == etcdops.ProcedureNone: // nothing to do, or nothing that would be safe
+	case r.Procedure == nodeops.ProcedureNone: // nothing to do, or nothing that would be safe
 		return r.Why
 	}
 	if d := Takes(r.Procedure, i.Facts, len(r.Nodes)); d > 0 {

@@ -7,28 +7,29 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
 // brokenMember is a cluster of three whose third member failed 12 minutes ago.
 func brokenMember(ready bool) (etcdops.Facts, etcdops.Verdict) {
-	f := etcdops.Facts{CollectedAt: time.Date(2026, 11, 3, 14, 15, 0, 0, time.UTC), Config: etcdops.Config{Cluster: "nova-prod"}}
+	f := etcdops.Facts{CollectedAt: time.Date(2026, 11, 3, 14, 15, 0, 0, time.UTC), Config: nodeops.Config{Cluster: "nova-prod"}}
 	v := etcdops.Verdict{
 		State: etcdops.ClusterDegraded, Quorum: etcdops.Quorum{Voters: 3, Healthy: 2, Needed: 2, Holds: true},
 		Headline: msg.Raw("One of three members is down."), Second: msg.Raw("etcd3 on n3: broken database file (certain)."),
-		Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"n3"}, Why: msg.Raw("Rejoin etcd3.")},
+		Recommended: etcdops.Recommendation{Procedure: nodeops.ProcedureRejoin, Nodes: []string{"n3"}, Why: msg.Raw("Rejoin etcd3.")},
 	}
 	v.Kubernetes = etcdops.KubernetesVerdict{State: etcdops.KubernetesDown, Writes: etcdops.ClaimFailing, Deploys: etcdops.ClaimFailing}
 	if ready {
 		v.Kubernetes = etcdops.KubernetesVerdict{State: etcdops.KubernetesDegraded, Writes: etcdops.ClaimWorking, Deploys: etcdops.ClaimWorking}
 	}
 	for i, node := range []string{"n1", "n2", "n3"} {
-		n := etcdops.NodeFacts{Node: node, Reachable: true, Readyz: etcdops.ReadyzFacts{Asked: true, OK: true}}
-		n.Service = etcdops.ServiceFacts{State: etcdops.ServiceRunning, SinceSeconds: 9000}
-		state := etcdops.StateHealthy
+		n := nodeops.NodeFacts{Node: node, Reachable: true, Readyz: nodeops.ReadyzFacts{Asked: true, OK: true}}
+		n.Service = nodeops.ServiceFacts{State: nodeops.ServiceRunning, SinceSeconds: 9000}
+		state := nodeops.StateHealthy
 		if i == 2 {
-			n.Service.State, n.Service.SinceSeconds, state = etcdops.ServiceFailed, 720, etcdops.StateFailed
+			n.Service.State, n.Service.SinceSeconds, state = nodeops.ServiceFailed, 720, nodeops.StateFailed
 		}
 		f.Nodes = append(f.Nodes, n)
 		v.Members = append(v.Members, etcdops.MemberVerdict{Node: node, State: state, Healthy: i != 2})
@@ -83,7 +84,7 @@ func TestImpactClaimsOnlyWhatWasSeen(t *testing.T) {
 		t.Errorf("no API server is ready: %s", got)
 	}
 	v.State, v.Quorum = etcdops.ClusterQuorumLost, etcdops.Quorum{Voters: 3, Healthy: 1, Needed: 2}
-	v.Members[1].State, v.Members[1].Healthy = etcdops.StateFailed, false
+	v.Members[1].State, v.Members[1].Healthy = nodeops.StateFailed, false
 	if got := say(); got != "Nothing can be deployed or rescheduled. This does not stop running pods." {
 		t.Errorf("quorum lost: %s", got)
 	}
@@ -91,13 +92,13 @@ func TestImpactClaimsOnlyWhatWasSeen(t *testing.T) {
 	if got := say(); got != "Impact on Kubernetes: unknown." {
 		t.Errorf("a host that does not answer: %s", got)
 	}
-	f.Nodes[2].Service.State = etcdops.ServiceRetrying // between two of many restarts
+	f.Nodes[2].Service.State = nodeops.ServiceRetrying // between two of many restarts
 	if since := Since(f, v); !since.IsZero() {
 		t.Errorf("since %s was guessed", since)
 	}
 	for i, text := range []string{"Starting etcd.service...", "etcd.service: Main process exited, code=exited, status=2",
 		"Starting etcd.service...", "etcd.service: Main process exited, code=exited, status=2"} {
-		f.Nodes[2].Journal = append(f.Nodes[2].Journal, etcdops.LogLine{N: i + 1, Unit: "systemd", Time: f.CollectedAt.Add(time.Duration(i-9) * time.Minute), Text: text})
+		f.Nodes[2].Journal = append(f.Nodes[2].Journal, nodeops.LogLine{N: i + 1, Unit: "systemd", Time: f.CollectedAt.Add(time.Duration(i-9) * time.Minute), Text: text})
 	}
 	if since := Since(f, v); !since.Equal(f.CollectedAt.Add(-8 * time.Minute)) {
 		t.Errorf("since %s: not the first end that the log tells", since)

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -22,7 +22,7 @@ import (
 // All of that comes first, because it is what fails: until the machine could start etcd,
 // nothing of the cluster is changed. Then the members of lost machines leave, and the new one
 // joins by the steps of a rejoin. The order remove → add is forced, as there.
-func join(pl *planner, r Request) (engine.Plan, error) {
+func join(pl *planner, r planning.Request) (engine.Plan, error) {
 	joins := joinSteps{pl.Builder}
 	if len(r.Nodes) != 1 {
 		return engine.Plan{}, badRequest(msg.M("request.join"))
@@ -32,7 +32,7 @@ func join(pl *planner, r Request) (engine.Plan, error) {
 	}
 	node := r.Nodes[0]
 	p := newPlan(pl, r, msg.M("join.title", "node", node))
-	p.Estimate(Estimate(etcdops.ProcedureJoin, 1))
+	p.Estimate(Estimate(nodeops.ProcedureJoin, 1))
 	p.Kept(msg.M("join.kept", "node", node, "aside", pl.In.AsideSuffix()))
 	p.WayBack(msg.M("join.way-back", "node", node))
 	p.Guards(joinGuards(pl.In, node)...)
@@ -70,8 +70,8 @@ type joinSteps struct{ *stepkit.Builder }
 
 // leavingMembers returns the members that the new one replaces: the one that its machine had before it was
 // set up anew, and those of machines that are gone for good.
-func leavingMembers(in *planning.Input, node string) []etcdops.Member {
-	return slices.DeleteFunc(slices.Clone(in.Facts.Members), func(m etcdops.Member) bool {
+func leavingMembers(in *planning.Input, node string) []nodeops.Member {
+	return slices.DeleteFunc(slices.Clone(in.Facts.Members), func(m nodeops.Member) bool {
 		return m.Node != node && !query.SharesPeerURL(m, in.Node(node)) && !isGone(in, m.Node)
 	})
 }
@@ -82,7 +82,7 @@ func isGone(in *planning.Input, node string) bool {
 }
 
 // letLeave removes them, one after the other.
-func (sb joinSteps) letLeave(helper etcdops.NodeFacts, node string, leaving []etcdops.Member) []engine.Step {
+func (sb joinSteps) letLeave(helper nodeops.NodeFacts, node string, leaving []nodeops.Member) []engine.Step {
 	var steps []engine.Step
 	for _, m := range leaving {
 		if !isGone(sb.In, m.Node) {
@@ -112,7 +112,7 @@ func (sb joinSteps) tellMembers(node string) []engine.Step {
 
 // hasAPI reports whether an API server was seen beside any member.
 func hasAPI(in *planning.Input) bool {
-	return slices.ContainsFunc(in.Facts.Nodes, func(n etcdops.NodeFacts) bool { return n.APIServer != "" || n.Readyz.Asked })
+	return slices.ContainsFunc(in.Facts.Nodes, func(n nodeops.NodeFacts) bool { return n.APIServer != "" || n.Readyz.Asked })
 }
 
 // enable makes the service start with the machine.
@@ -132,7 +132,7 @@ func (sb joinSteps) enable(node string) engine.Step {
 }
 
 func joinGuards(in *planning.Input, node string) []guard.Rule {
-	if in.Facts.Platform() == etcdops.PlatformKubeadm {
+	if in.Facts.Platform() == nodeops.PlatformKubeadm {
 		return listKubeadmJoinGuards(in, node)
 	}
 	nodes := []string{node}

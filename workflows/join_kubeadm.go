@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/fixcause"
 	"github.com/novatui/novatui/workflows/guard"
@@ -16,10 +17,10 @@ import (
 
 // joinKubeadm gives a control-plane node that was reset, reinstalled or has lost /etc/kubernetes all its files, and then its
 // member. As in join, the cluster changes only when everything is in place. A member that has its data keeps it.
-func joinKubeadm(pl *planner, r Request) (engine.Plan, error) {
+func joinKubeadm(pl *planner, r planning.Request) (engine.Plan, error) {
 	in, node := pl.In, r.Nodes[0]
 	p := newPlan(pl, r, msg.M("kubejoin.title", "node", node))
-	p.Estimate(Estimate(etcdops.ProcedureJoin, 1))
+	p.Estimate(Estimate(nodeops.ProcedureJoin, 1))
 	p.Kept(msg.M("join.kept", "node", node, "aside", in.AsideSuffix()))
 	p.Guards(listKubeadmJoinGuards(in, node)...)
 	source, lack := kubejoin.Choose(in.Facts, in.Verdict, node)
@@ -53,7 +54,7 @@ func joinKubeadm(pl *planner, r Request) (engine.Plan, error) {
 	return p.finish()
 }
 
-func (pl *planner) addKubeadmMember(p *draft, helper etcdops.NodeFacts, node string) {
+func (pl *planner) addKubeadmMember(p *draft, helper nodeops.NodeFacts, node string) {
 	label := pl.In.Label(node)
 	if leaving := leavingMembers(pl.In, node); len(leaving) > 0 {
 		p.NoReturn("remove", msg.M("join.no-return", "members", query.MemberLabels(leaving)))
@@ -129,7 +130,7 @@ func requireNoControlPlane(in *planning.Input, node string) guard.Rule {
 		switch n := query.Node(f, node); {
 		case n.Endpoint.Answers || len(n.Running) > 0:
 			return guard.Block(msg.M("guard.no-etcd.runs", "node", node))
-		case n.Reachable && query.Node(in.Stored.Facts, node).Platform != etcdops.PlatformNone:
+		case n.Reachable && query.Node(in.Stored.Facts, node).Platform != nodeops.PlatformNone:
 			return guard.Block(msg.M("guard.no-etcd.manifest", "node", node))
 		}
 		return guard.Pass(msg.M("guard.no-etcd.idle", "node", node))
@@ -165,7 +166,7 @@ func requireKubeadmPrograms(in *planning.Input, node string) guard.Rule {
 }
 
 // rollbackKubeadmJoin takes the files back, as long as the cluster has not changed. Copied images stay.
-func rollbackKubeadmJoin(pl *planner, r Request) (engine.Plan, error) {
+func rollbackKubeadmJoin(pl *planner, r planning.Request) (engine.Plan, error) {
 	in, u := pl.In, pl.In.Undone
 	node := u.Request.Nodes[0]
 	source, _ := kubejoin.Choose(u.Facts, u.Verdict, node)
@@ -180,7 +181,7 @@ func rollbackKubeadmJoin(pl *planner, r Request) (engine.Plan, error) {
 
 func requireMemberUntouched(u *planning.UndoneRun, node string) guard.Rule {
 	return guard.Rule{ID: "rollback-serving", Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result {
-		if slices.ContainsFunc([]StepKind{StepAside, StepStart}, func(kind StepKind) bool { return u.HasBegun(kind, node) }) {
+		if slices.ContainsFunc([]planning.StepKind{planning.StepAside, planning.StepStart}, func(kind planning.StepKind) bool { return u.HasBegun(kind, node) }) {
 			return guard.Block(msg.M("kubejoin.rollback.started", "node", node, "done", u.Done, "run", u.Run))
 		}
 		return guard.Pass(msg.M("guard.rollback-serving.pass"))

@@ -1,16 +1,17 @@
 package workflows
 
 import (
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // resetNode leaves the second node as `kubeadm reset` does, and plans its join.
 func resetNode(c *guardState) {
-	c.plan(etcdops.ProcedureJoin)
-	c.node().Endpoint, c.node().Running = etcdops.EndpointFacts{}, nil
-	c.planned().Platform, c.planned().Host.Kubeadm = etcdops.PlatformNone, "/usr/bin/kubeadm"
+	c.plan(nodeops.ProcedureJoin)
+	c.node().Endpoint, c.node().Running = nodeops.EndpointFacts{}, nil
+	c.planned().Platform, c.planned().Host.Kubeadm = nodeops.PlatformNone, "/usr/bin/kubeadm"
 	c.base.Facts.ControlPlane.Nodes = []controlplane.Node{{Name: guardNode, Kubelet: controlplane.Unit{Name: "kubelet.service", Active: "inactive"}}}
 }
 
@@ -25,8 +26,8 @@ var kubeadmJoinRows = []guardRow{
 		Func: "requireNoControlPlane", ID: "no-etcd", Setup: resetNode,
 		Rule: func(c *guardState) guard.Rule { return requireNoControlPlane(c.planner().In, guardNode) },
 		Cases: []guardCase{
-			refuses("etcd runs", "no-etcd.runs", func(c *guardState) { c.node().Running = []etcdops.ProcessFacts{{PID: 7}} }),
-			refuses("it has a manifest", "no-etcd.manifest", func(c *guardState) { c.planned().Platform = etcdops.PlatformKubeadm }),
+			refuses("etcd runs", "no-etcd.runs", func(c *guardState) { c.node().Running = []nodeops.ProcessFacts{{PID: 7}} }),
+			refuses("it has a manifest", "no-etcd.manifest", func(c *guardState) { c.planned().Platform = nodeops.PlatformKubeadm }),
 		},
 	},
 	{
@@ -53,8 +54,8 @@ var kubeadmJoinRows = []guardRow{
 		Setup: func(c *guardState) { resetNode(c); c.begin(stepJoinFiles) },
 		Rule:  func(c *guardState) guard.Rule { return requireMemberUntouched(c.rollback().In.Undone, guardNode) },
 		Cases: []guardCase{
-			refuses("started", "kubejoin.rollback.started", func(c *guardState) { c.begin(StepStart) }),
-			refuses("its data is renamed", "kubejoin.rollback.started", func(c *guardState) { c.begin(StepAside) }),
+			refuses("started", "kubejoin.rollback.started", func(c *guardState) { c.begin(planning.StepStart) }),
+			refuses("its data is renamed", "kubejoin.rollback.started", func(c *guardState) { c.begin(planning.StepAside) }),
 		},
 	},
 }

@@ -10,6 +10,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/workflows/engine"
@@ -20,7 +22,7 @@ import (
 
 // setUp gives a machine everything that etcd needs there, as a healthy member has it, and
 // proves that it could start.
-func (sb joinSteps) setUp(node string, like etcdops.NodeFacts) []engine.Step {
+func (sb joinSteps) setUp(node string, like nodeops.NodeFacts) []engine.Step {
 	var steps []engine.Step
 	if user := like.Service.User; user != "" && user != "root" {
 		steps = append(steps, sb.makeUser(node, user))
@@ -70,7 +72,7 @@ func (sb joinSteps) canStart(node string) engine.Step {
 }
 
 // certificates makes those that the machine needs: as the other member's, for its own names.
-func (sb joinSteps) certificates(node string, like etcdops.NodeFacts) []engine.Step {
+func (sb joinSteps) certificates(node string, like nodeops.NodeFacts) []engine.Step {
 	will, env := sb.In.Node(node), sb.In.Node(node).Env
 	words := map[string]string{
 		like.Node: node, like.Host.Hostname: will.Host.Hostname, like.Env.Name(): env.Name(), like.Address: will.Address,
@@ -79,12 +81,12 @@ func (sb joinSteps) certificates(node string, like etcdops.NodeFacts) []engine.S
 		words[pair[0]] = pair[1]
 	}
 	authorities := authorityFiles(like.Env, env)
-	owner := etcdops.Owner{User: will.Data.Owner, Group: will.Data.Group}
+	owner := nodeops.Owner{User: will.Data.Owner, Group: will.Data.Group}
 	var steps []engine.Step
 	var made []string
 	for _, c := range []struct {
 		use string
-		own etcdops.CertPaths
+		own etcdconf.CertPaths
 	}{{"server", env.ServerCert()}, {"peer", env.PeerCert()}, {"client", env.ClientCert()}} {
 		s, known := sb.Host(like.Node).Certs().Of(c.use)
 		if !known || slices.Contains(made, c.own.Cert) {
@@ -112,7 +114,7 @@ func (sb joinSteps) certificates(node string, like etcdops.NodeFacts) []engine.S
 
 // signedByHand is a certificate whose authority keeps its private key elsewhere: the machine
 // makes the request, and the run goes on when the answer lies in its place.
-func (sb joinSteps) signedByHand(node string, s etcdops.CertSpec) engine.Step {
+func (sb joinSteps) signedByHand(node string, s nodeops.CertSpec) engine.Step {
 	h := sb.Host(node)
 	request, err := h.Certs().Request(s, sb.In.Request.Tag)
 	step := stepkit.Certs(sb).NewStep("new-cert", node, s)
@@ -155,14 +157,14 @@ type brought struct {
 func (b brought) slots() (size, sum string) { return b.name + "-size", b.name + "-sha256" }
 
 // file is one that is taken over as it is.
-func (sb joinSteps) file(name string, like etcdops.NodeFacts, from, node, to, mode string) brought {
+func (sb joinSteps) file(name string, like nodeops.NodeFacts, from, node, to, mode string) brought {
 	b := brought{name: name, from: from, to: to}
 	other, h := sb.Host(like.Node), sb.Host(node)
 	var err, readErr, installErr error
 	b.sums, err = other.FileSHA256(from)
 	b.read, readErr = other.CatFile(from)
 	size, sum := b.slots()
-	b.install, installErr = h.Installer().File(to, "@{"+size+"}", "@{"+sum+"}", etcdops.Owner{Mode: mode}, sb.In.Request.Tag)
+	b.install, installErr = h.Installer().File(to, "@{"+size+"}", "@{"+sum+"}", nodeops.Owner{Mode: mode}, sb.In.Request.Tag)
 	for _, e := range []error{err, readErr, installErr} {
 		sb.Fail(e)
 	}
@@ -172,7 +174,7 @@ func (sb joinSteps) file(name string, like etcdops.NodeFacts, from, node, to, mo
 
 // bring makes sure that a machine has files of another one, whole. What is there already is not
 // sent again; what is there with other content is kept beside it.
-func (sb joinSteps) bring(id StepKind, node, like string, files []brought) engine.Step {
+func (sb joinSteps) bring(id planning.StepKind, node, like string, files []brought) engine.Step {
 	paths := make([]string, len(files))
 	for i, b := range files {
 		paths[i] = b.to
@@ -253,12 +255,12 @@ func send(ctx context.Context, x *engine.Exec, like, node string, b brought) err
 	return x.Copy(ctx, like, b.read, node, b.install, n)
 }
 
-func sumsBy(ctx context.Context, x *engine.Exec, node string, sums remote.Command) (map[string]etcdops.Sum, error) {
-	return stepkit.RunAndParse(ctx, x, node, sums, etcdops.ParseSums, "reading the checksums of")
+func sumsBy(ctx context.Context, x *engine.Exec, node string, sums remote.Command) (map[string]nodeops.Sum, error) {
+	return stepkit.RunAndParse(ctx, x, node, sums, nodeops.ParseSums, "reading the checksums of")
 }
 
 // programs brings etcd and its tools, and proves that they run there.
-func (sb joinSteps) programs(node string, like etcdops.NodeFacts) engine.Step {
+func (sb joinSteps) programs(node string, like nodeops.NodeFacts) engine.Step {
 	own, v := sb.In.Node(node).Versions, like.Versions
 	var files []brought
 	var names []string
@@ -297,11 +299,11 @@ func (sb joinSteps) programs(node string, like etcdops.NodeFacts) engine.Step {
 }
 
 // unitAndAuthority brings the unit, and the certificates of those who sign for the members.
-func (sb joinSteps) unitAndAuthority(node string, like etcdops.NodeFacts) engine.Step {
+func (sb joinSteps) unitAndAuthority(node string, like nodeops.NodeFacts) engine.Step {
 	h, other := sb.Host(node), sb.Host(like.Node)
 	unit := brought{name: "unit", from: other.Unit(), to: h.Installer().UnitFile(), sums: other.Installer().UnitSums(h), read: other.Installer().UnitText(h)}
 	size, sum := unit.slots()
-	install, err := h.Installer().File(unit.to, "@{"+size+"}", "@{"+sum+"}", etcdops.Owner{Mode: "0644"}, sb.In.Request.Tag)
+	install, err := h.Installer().File(unit.to, "@{"+size+"}", "@{"+sum+"}", nodeops.Owner{Mode: "0644"}, sb.In.Request.Tag)
 	sb.Fail(err)
 	unit.install = install
 	files := []brought{unit}
@@ -332,7 +334,7 @@ func (sb joinSteps) unitAndAuthority(node string, like etcdops.NodeFacts) engine
 
 // authorityFiles are the files of authorities that the settings name, each with its place on the
 // new machine.
-func authorityFiles(from, to etcdops.EnvFacts) [][2]string {
+func authorityFiles(from, to etcdconf.EnvFacts) [][2]string {
 	var files [][2]string
 	for _, pair := range [][2]string{
 		{from.Values["ETCD_TRUSTED_CA_FILE"], to.Values["ETCD_TRUSTED_CA_FILE"]},
@@ -347,12 +349,12 @@ func authorityFiles(from, to etcdops.EnvFacts) [][2]string {
 
 // ownSettings brings the env file, in which the machine's own names, addresses and paths take the
 // place of the other's before it gets its name.
-func (sb joinSteps) ownSettings(node string, like etcdops.NodeFacts) engine.Step {
+func (sb joinSteps) ownSettings(node string, like nodeops.NodeFacts) engine.Step {
 	h := sb.Host(node)
 	changes := sb.In.Node(node).Env.Changes(like.Env)
 	b := sb.file("settings", like, like.Env.Path, node, h.Settings().File(), "0640")
 	size, sum := b.slots()
-	install, err := h.Installer().OwnSettings("@{"+size+"}", "@{"+sum+"}", etcdops.Owner{Mode: "0640"}, sb.In.Request.Tag, changes)
+	install, err := h.Installer().OwnSettings("@{"+size+"}", "@{"+sum+"}", nodeops.Owner{Mode: "0640"}, sb.In.Request.Tag, changes)
 	b.install = install
 	check, checkErr := h.Settings().Check(changes)
 	return engine.Step{

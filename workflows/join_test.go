@@ -11,13 +11,15 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
 )
 
-func joinOf(node string, gone ...string) Request {
-	r := Request{Procedure: etcdops.ProcedureJoin, Nodes: []string{node}, Gone: gone, Overrides: map[string]string{}}
+func joinOf(node string, gone ...string) planning.Request {
+	r := planning.Request{Procedure: nodeops.ProcedureJoin, Nodes: []string{node}, Gone: gone, Overrides: map[string]string{}}
 	for _, host := range gone {
 		r.Overrides[guard.GoneID+":"+host] = GonePhrase(host)
 	}
@@ -27,12 +29,12 @@ func joinOf(node string, gone ...string) Request {
 // bare makes a node a machine without etcd. Its member, if it had one, stays listed.
 func bare(f *etcdops.Facts, v *etcdops.Verdict, i int) {
 	n := &f.Nodes[i]
-	*n = etcdops.NodeFacts{
-		Node: n.Node, Address: n.Address, Reachable: true, Platform: etcdops.PlatformNone,
-		Host:    etcdops.HostFacts{MachineID: "new " + n.Node, BootID: "new " + n.Node, Hostname: n.Node},
-		Service: etcdops.ServiceFacts{Name: "etcd.service", State: etcdops.ServiceStopped, Active: "inactive", Sub: "dead", Missing: true},
-		Env:     etcdops.EnvFacts{Path: "/etc/etcd.env"},
-		Data:    etcdops.DirFacts{Path: "/var/lib/etcd/data", FreeBytes: 100 << 30, FreeInodes: -1},
+	*n = nodeops.NodeFacts{
+		Node: n.Node, Address: n.Address, Reachable: true, Platform: nodeops.PlatformNone,
+		Host:    nodeops.HostFacts{MachineID: "new " + n.Node, BootID: "new " + n.Node, Hostname: n.Node},
+		Service: nodeops.ServiceFacts{Name: "etcd.service", State: nodeops.ServiceStopped, Active: "inactive", Sub: "dead", Missing: true},
+		Env:     etcdconf.EnvFacts{Path: "/etc/etcd.env"},
+		Data:    nodeops.DirFacts{Path: "/var/lib/etcd/data", FreeBytes: 100 << 30, FreeInodes: -1},
 	}
 	*v = diagnosis.Diagnose(*f)
 }
@@ -58,25 +60,25 @@ func setUpWhole(f *etcdops.Facts) {
 			n.Env.Values[name] = value
 		}
 		n.Versions.EtcdPath, n.Versions.EtcdctlPath, n.Versions.EtcdutlPath = "/opt/etcd/etcd", "/opt/etcd/etcdctl", "/opt/etcd/etcdutl"
-		n.Service.User, n.Platform = "etcd", etcdops.PlatformSystemd
+		n.Service.User, n.Platform = "etcd", nodeops.PlatformSystemd
 		for _, use := range []string{"server", "peer"} {
-			n.Certs = append(n.Certs, etcdops.CertFacts{
+			n.Certs = append(n.Certs, nodeops.CertFacts{
 				Use: use, Path: own + ".pem", Key: own + "-key.pem", Name: []string{"CN=etcd-member-" + n.Node}, SANs: []string{"localhost", n.Node, n.Address},
 				Usages: []string{"server", "client"}, NotBefore: begin, NotAfter: begin.AddDate(2, 0, 0),
 			})
 		}
 		for _, use := range []string{"ca", "peer-ca", "client-ca"} {
-			n.Certs = append(n.Certs, etcdops.CertFacts{Use: use, Path: "/etc/ssl/ca.pem", KeyIDs: []string{"k"}, NotBefore: begin, NotAfter: begin.AddDate(10, 0, 0)})
+			n.Certs = append(n.Certs, nodeops.CertFacts{Use: use, Path: "/etc/ssl/ca.pem", KeyIDs: []string{"k"}, NotBefore: begin, NotAfter: begin.AddDate(10, 0, 0)})
 		}
 	}
-	f.Nodes[len(f.Nodes)-2].Authorities = []etcdops.AuthorityFacts{{Key: "/etc/ssl/ca-key.pem", ID: "k", CA: "/etc/ssl/ca.pem", N: 1, NotAfter: begin.AddDate(10, 0, 0)}}
+	f.Nodes[len(f.Nodes)-2].Authorities = []nodeops.AuthorityFacts{{Key: "/etc/ssl/ca-key.pem", ID: "k", CA: "/etc/ssl/ca.pem", N: 1, NotAfter: begin.AddDate(10, 0, 0)}}
 }
 
 // lostAndSpare: of five members one is lost for good, and there is a new machine.
 func lostAndSpare(f *etcdops.Facts, v *etcdops.Verdict) {
 	spare(f, v)
 	n := &f.Nodes[2]
-	*n = etcdops.NodeFacts{Node: n.Node, Address: n.Address, ErrorKind: "unreachable", Error: "no route to host"}
+	*n = nodeops.NodeFacts{Node: n.Node, Address: n.Address, ErrorKind: "unreachable", Error: "no route to host"}
 	*v = diagnosis.Diagnose(*f)
 }
 
@@ -92,7 +94,7 @@ func TestJoinRefused(t *testing.T) {
 		{"kubeadm without a healthy control plane", func(f *etcdops.Facts) {
 			f.Config.Platform = "kubeadm"
 			for i := range f.Nodes[:3] {
-				f.Nodes[i].Platform = etcdops.PlatformKubeadm
+				f.Nodes[i].Platform = nodeops.PlatformKubeadm
 			}
 			f.Nodes[3].Host.Kubeadm = "/usr/bin/kubeadm"
 			f.ControlPlane.Nodes = []controlplane.Node{{Name: "master-4", Kubelet: controlplane.Unit{Name: "kubelet.service", Active: "inactive"}}}
@@ -101,7 +103,7 @@ func TestJoinRefused(t *testing.T) {
 			f.Nodes[3].Data.Exists, f.Nodes[3].Data.HasMember = true, true
 		}, "no-etcd", "use rejoin"},
 		{"something else's data", func(f *etcdops.Facts) { f.Nodes[3].Data.Exists = true }, "no-etcd", "/var/lib/etcd/data"},
-		{"etcd runs there", func(f *etcdops.Facts) { f.Nodes[3].Running = []etcdops.ProcessFacts{{PID: 7}} }, "no-etcd", "etcd is running"},
+		{"etcd runs there", func(f *etcdops.Facts) { f.Nodes[3].Running = []nodeops.ProcessFacts{{PID: 7}} }, "no-etcd", "etcd is running"},
 		{"another architecture", func(f *etcdops.Facts) {
 			for i := range f.Nodes {
 				f.Nodes[i].Host.Arch = "x86_64"
@@ -109,7 +111,7 @@ func TestJoinRefused(t *testing.T) {
 			f.Nodes[3].Host.Arch = "aarch64"
 		}, "architecture", "aarch64"},
 		{"a port in use", func(f *etcdops.Facts) {
-			f.Nodes[3].Ports = []etcdops.PortFact{{Port: 2379, Use: "client", Listening: true, Process: "haproxy"}}
+			f.Nodes[3].Ports = []etcdconf.PortFact{{Port: 2379, Use: "client", Listening: true, Process: "haproxy"}}
 		}, "ports-free", "haproxy is listening on port 2379"},
 		{"no room", func(f *etcdops.Facts) { f.Nodes[3].Data.FreeBytes = 1 << 20 }, "space", "master-4"},
 		{"etcd has another network than SSH", func(f *etcdops.Facts) {
@@ -158,7 +160,7 @@ func TestJoinBesideAnotherSpareMachine(t *testing.T) {
 	f.Members = f.Members[:5]
 	setUpWhole(&f)
 	for _, i := range []int{3, 4} {
-		f.Nodes[i] = etcdops.NodeFacts{Node: f.Nodes[i].Node, Address: f.Nodes[i].Address, ErrorKind: "unreachable", Error: "no route to host"}
+		f.Nodes[i] = nodeops.NodeFacts{Node: f.Nodes[i].Node, Address: f.Nodes[i].Address, ErrorKind: "unreachable", Error: "no route to host"}
 	}
 	for i := range f.Nodes[:3] {
 		f.Nodes[i].Versions.Etcd = "" // a busy node took too long to start the program
@@ -175,7 +177,7 @@ func TestJoinBesideAnotherSpareMachine(t *testing.T) {
 func TestJoinAddressFromFile(t *testing.T) {
 	f, v := factsOf(4)
 	spare(&f, &v)
-	f.Config.Members = map[string]etcdops.MemberURLs{"master-4": {Peer: "https://172.16.0.4:2380", Client: "https://172.16.0.4:2379"}}
+	f.Config.Members = map[string]nodeops.MemberURLs{"master-4": {Peer: "https://172.16.0.4:2380", Client: "https://172.16.0.4:2379"}}
 	p := mustBuild(t, noSite{}, f, v, joinOf("master-4"))
 	text := planText(p)
 	for _, want := range []string{"ETCD_LISTEN_PEER_URLS=https://172.16.0.4:2380", "member add etcd4 --peer-urls=https://172.16.0.4:2380", "subjectAltName = IP:172.16.0.4,"} {
@@ -195,10 +197,10 @@ func TestTakenBackJoin(t *testing.T) {
 	if !lack.Zero() {
 		t.Fatal(lack)
 	}
-	will.Service = etcdops.ServiceFacts{Name: "etcd.service", State: etcdops.ServiceStopped, Active: "inactive", Sub: "dead", Enabled: "disabled"}
+	will.Service = nodeops.ServiceFacts{Name: "etcd.service", State: nodeops.ServiceStopped, Active: "inactive", Sub: "dead", Enabled: "disabled"}
 	f.Nodes[3] = will
 	v = diagnosis.Diagnose(f)
-	if m, _ := v.MemberOn("master-4"); m.State != etcdops.StateNoEtcd || v.State != etcdops.ClusterHealthy {
+	if m, _ := v.MemberOn("master-4"); m.State != nodeops.StateNoEtcd || v.State != etcdops.ClusterHealthy {
 		t.Errorf("it is %s in a cluster that is %s", m.State, v.State)
 	}
 	if nodes := joinable(f, v); !slices.Equal(nodes, []string{"master-4"}) {

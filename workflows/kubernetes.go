@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
 )
@@ -25,8 +26,8 @@ func (o Opened) RestartKubernetes(f etcdops.Facts) []msg.Msg {
 	}
 	// The API servers run elsewhere, in a way that nobody has seen.
 	return []msg.Msg{
-		msg.M("restore.todo.api", "line", restartEitherWay(etcdops.APIServerName)),
-		msg.M("restore.todo.watchers", "line", restartEitherWay(etcdops.Watchers()...)),
+		msg.M("restore.todo.api", "line", restartEitherWay(nodeops.APIServerName)),
+		msg.M("restore.todo.watchers", "line", restartEitherWay(nodeops.Watchers()...)),
 	}
 }
 
@@ -52,8 +53,8 @@ func (o Opened) RestartCommands(f etcdops.Facts) []etcdops.FixCommand {
 }
 
 func (o Opened) leavesRestarts() bool {
-	procedure := etcdops.Procedure(o.Procedure)
-	return !o.Afterwards.Zero() && (planning.Replaces(procedure) || procedure == etcdops.ProcedureRollback)
+	procedure := nodeops.Procedure(o.Procedure)
+	return !o.Afterwards.Zero() && (planning.Replaces(procedure) || procedure == nodeops.ProcedureRollback)
 }
 
 // restartedAPIs returns the nodes whose API server the plan starts again.
@@ -75,19 +76,19 @@ func (o Opened) notRestarted(f etcdops.Facts) []string {
 	return nodes
 }
 
-func controlPlane() []string { return append([]string{etcdops.APIServerName}, etcdops.Watchers()...) }
+func controlPlane() []string { return append([]string{nodeops.APIServerName}, nodeops.Watchers()...) }
 
 // restartCommand restarts parts of the control plane. The kubelet replaces a removed container at once, whereas a
 // stopped one waits out its back-off of up to five minutes.
-func restartCommand(how etcdops.APIServer, parts ...string) string {
-	if how == etcdops.APIServerUnit {
+func restartCommand(how nodeops.APIServer, parts ...string) string {
+	if how == nodeops.APIServerUnit {
 		return "systemctl restart " + strings.Join(parts, " ")
 	}
 	return "crictl ps -a -q --name '^(" + strings.Join(parts, "|") + ")$' | xargs -r crictl rm -f"
 }
 
 func restartEitherWay(parts ...string) msg.Msg {
-	return msg.M("restore.todo.either", "unit", restartCommand(etcdops.APIServerUnit, parts...), "pod", restartCommand(etcdops.APIServerPod, parts...))
+	return msg.M("restore.todo.either", "unit", restartCommand(nodeops.APIServerUnit, parts...), "pod", restartCommand(nodeops.APIServerPod, parts...))
 }
 
 // NodesForgotten tells after a restore which nodes have joined since the snapshot was taken.

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -22,9 +23,9 @@ const newerDataID = "newer-data-exists"
 // Sources are the files that the new data of a cluster can be made from, as far as the facts show.
 type Sources struct {
 	// Named is the plan's own source: its snapshot, or the database of a salvage's survivor.
-	Named etcdops.Snapshot
+	Named nodeops.Snapshot
 	// Newer has writes that Named lacks, and Archived is a backup whose WAL archive may have some. Either can be zero.
-	Newer, Archived etcdops.Snapshot
+	Newer, Archived nodeops.Snapshot
 	// MayContinue means that a WAL may continue Named, and MayRescue that corrupt databases may have later writes.
 	MayContinue, MayRescue bool
 }
@@ -41,12 +42,12 @@ func ListSources(plan Opened) (s Sources) {
 	f := plan.Before.Facts
 	var named etcdops.Copy
 	switch p := plan.Request.Procedure; {
-	case p == etcdops.ProcedureRebuild && len(in.Snapshots) > 0 && !plan.Before.Verdict.Quorum.Holds:
+	case p == nodeops.ProcedureRebuild && len(in.Snapshots) > 0 && !plan.Before.Verdict.Quorum.Holds:
 		return Sources{Named: in.Snapshots[0]} // Blank nodes have nothing to add.
-	case p == etcdops.ProcedureRestore && len(in.Snapshots) > 0:
+	case p == nodeops.ProcedureRestore && len(in.Snapshots) > 0:
 		s = listRestoreSources(in)
 		named, _ = in.ChosenCopy(f)
-	case p == etcdops.ProcedureSalvage:
+	case p == nodeops.ProcedureSalvage:
 		survivor, _ := in.SalvageSource()
 		if survivor.Node == "" {
 			return s
@@ -59,7 +60,7 @@ func ListSources(plan Opened) (s Sources) {
 		return s
 	}
 	// Beside a quorum, a salvage is the choice of one side of a split.
-	if in.Operated() || in.Verdict.Quorum.Holds && (!notTheirs(in) || plan.Request.Procedure == etcdops.ProcedureSalvage) {
+	if in.Operated() || in.Verdict.Quorum.Holds && (!notTheirs(in) || plan.Request.Procedure == nodeops.ProcedureSalvage) {
 		return Sources{Named: s.Named}
 	}
 	s.Newer, s.Archived = findNewerSource(f, named), findArchivedSource(f, named)
@@ -75,22 +76,22 @@ func listRestoreSources(in *planning.Input) Sources {
 
 // hasWholeLog reports whether a node has every entry of a log that has had a leader. Such a log may begin at a restore
 // by another tool, of which only a replay finds the source.
-func hasWholeLog(n etcdops.NodeFacts) bool {
+func hasWholeLog(n nodeops.NodeFacts) bool {
 	return n.Reachable && n.WAL.FirstEntry == 1 && n.Log.Known() && n.Log.Term > 1
 }
 
-func locateDatabase(n etcdops.NodeFacts) etcdops.Snapshot {
-	return etcdops.Snapshot{Node: n.Node, Path: path.Join(n.Data.Actual(), "member/snap/db"), SizeBytes: n.Data.DBBytes, Kind: etcddb.Data, Own: true}
+func locateDatabase(n nodeops.NodeFacts) nodeops.Snapshot {
+	return nodeops.Snapshot{Node: n.Node, Path: path.Join(n.Data.Actual(), "member/snap/db"), SizeBytes: n.Data.DBBytes, Kind: etcddb.Data, Own: true}
 }
 
 // mayOutrunSurvivor reports whether a member's files may have an entry that a salvage does not reach. A survivor that
 // responds gives only what it has applied, but the leader may have acknowledged the next entries in its WAL.
-func mayOutrunSurvivor(f etcdops.Facts, survivor etcdops.NodeFacts) bool {
+func mayOutrunSurvivor(f etcdops.Facts, survivor nodeops.NodeFacts) bool {
 	reached := survivor.Log
 	if survivor.Endpoint.Answers {
 		reached.Index = survivor.Endpoint.Applied
 	}
-	return slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
+	return slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
 		if n.Log.Known() {
 			return n.Log.ClusterID == reached.ClusterID && n.Log.Newer(reached)
 		}
@@ -100,40 +101,40 @@ func mayOutrunSurvivor(f etcdops.Facts, survivor etcdops.NodeFacts) bool {
 }
 
 // findNewerSource returns the newest data of the same Kubernetes, if that has writes which a source lacks.
-func findNewerSource(f etcdops.Facts, named etcdops.Copy) etcdops.Snapshot {
+func findNewerSource(f etcdops.Facts, named etcdops.Copy) nodeops.Snapshot {
 	newest, known := f.Copies.Reference()
 	if !known || named.To.Second.Changes == 0 || named.To.Line == etcddb.Foreign || newest.Descent == etcddb.OfOther {
-		return etcdops.Snapshot{}
+		return nodeops.Snapshot{}
 	}
 	if newest.Kind == etcddb.Member {
 		return locateDatabase(query.Node(f, newest.Node))
 	}
-	return findListed(f, func(s etcdops.Snapshot) bool { return s.Node == newest.Node && s.Path == newest.Path })
+	return findListed(f, func(s nodeops.Snapshot) bool { return s.Node == newest.Node && s.Path == newest.Path })
 }
 
 // findArchivedSource returns the newest other backup whose WAL archive was written after a source.
-func findArchivedSource(f etcdops.Facts, named etcdops.Copy) etcdops.Snapshot {
+func findArchivedSource(f etcdops.Facts, named etcdops.Copy) nodeops.Snapshot {
 	if !named.ArchivedUntil.IsZero() {
-		return etcdops.Snapshot{}
+		return nodeops.Snapshot{}
 	}
-	return findListed(f, func(s etcdops.Snapshot) bool {
+	return findListed(f, func(s nodeops.Snapshot) bool {
 		c, _ := query.FindFile(f.Copies, s.Node, s.Path)
 		return c.ArchivedUntil.After(named.Kubernetes.AsOf) && c.Descent != etcddb.OfOther && c.Kubernetes.UID == named.Kubernetes.UID
 	})
 }
 
 // findListed returns the first source that is wanted, intact and trusted, and has not failed in an earlier run.
-func findListed(f etcdops.Facts, wanted func(etcdops.Snapshot) bool) etcdops.Snapshot {
+func findListed(f etcdops.Facts, wanted func(nodeops.Snapshot) bool) nodeops.Snapshot {
 	for _, s := range f.Snapshots() {
 		if _, failed := f.Copies.FindFailure(s.Node, s.Path); !failed && s.Condition == etcddb.Whole && s.Trusted() && wanted(s) {
 			return s
 		}
 	}
-	return etcdops.Snapshot{}
+	return nodeops.Snapshot{}
 }
 
 // IsReachedBySalvage reports whether a salvage gets as far as a replay onto its survivor's database has.
-func IsReachedBySalvage(plan Opened, replayed Replay, revision int64) bool {
+func IsReachedBySalvage(plan Opened, replayed planning.Replay, revision int64) bool {
 	survivor, runs := planning.NewInput(plan.Before, plan.Request).SalvageSource()
 	if runs {
 		return revision <= survivor.Endpoint.Revision

@@ -13,15 +13,15 @@ import (
 func TestRebuildAsksAboutLostWritesAndNewKeys(t *testing.T) {
 	f, v := factsOf(3)
 	for name, c := range map[string]struct {
-		request Request
+		request planning.Request
 		want    []string
 	}{
 		"neither":     {},
-		"lost writes": {Request{Unkept: msg.M("guard.newer-data-exists.discarded")}, []string{newerDataID}},
-		"a new key":   {Request{Caveats: Caveats{NewKeys: []string{"aescbc:second"}}}, []string{"newer-keys"}},
+		"lost writes": {planning.Request{Unkept: msg.M("guard.newer-data-exists.discarded")}, []string{newerDataID}},
+		"a new key":   {planning.Request{Caveats: Caveats{NewKeys: []string{"aescbc:second"}}}, []string{"newer-keys"}},
 	} {
 		var asked []string
-		for _, rule := range listRebuildDataGuards(planning.NewInput(Stored{Facts: f, Verdict: v}, c.request)) {
+		for _, rule := range listRebuildDataGuards(planning.NewInput(planning.Stored{Facts: f, Verdict: v}, c.request)) {
 			if rule.Evaluate(f, v).Overridable {
 				asked = append(asked, rule.ID)
 			}
@@ -35,7 +35,7 @@ func TestRebuildAsksAboutLostWritesAndNewKeys(t *testing.T) {
 // A script that passes back the phrase of a refusal must not switch the recovery off by that.
 func TestPhraseOfARecoveredPlanDiscardsNothing(t *testing.T) {
 	f, v := factsOf(3)
-	in := planning.NewInput(Stored{Facts: f, Verdict: v}, Request{Unasked: true, Unkept: msg.M("guard.newer-data-exists.discarded")})
+	in := planning.NewInput(planning.Stored{Facts: f, Verdict: v}, planning.Request{Unasked: true, Unkept: msg.M("guard.newer-data-exists.discarded")})
 	for _, byFacts := range []guard.Result{guard.Pass(msg.Msg{}), guard.BlockOverridable(msg.Msg{})} {
 		said := guardLaterWrites(in, guard.Rule{Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result { return byFacts }}).Evaluate(f, v)
 		if !said.Overridable || said.Phrase == "" || DiscardsLaterWrites(map[string]string{newerDataID: said.Phrase}, f.Config.Cluster) {

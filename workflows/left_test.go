@@ -5,14 +5,15 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // TestHalfDone: what a run has left is seen in the cluster, also where every member is healthy.
 func TestHalfDone(t *testing.T) {
-	const rejoin, readdress = etcdops.ProcedureRejoin, etcdops.ProcedureReaddress
+	const rejoin, readdress = nodeops.ProcedureRejoin, nodeops.ProcedureReaddress
 	old := func(s string) string { return strings.ReplaceAll(s, "10.0.0.2", "10.0.0.99") }
 	for name, c := range map[string]struct {
-		procedure etcdops.Procedure
+		procedure nodeops.Procedure
 		left      func(f *etcdops.Facts, v *etcdops.Verdict)
 		want      bool
 	}{
@@ -22,7 +23,7 @@ func TestHalfDone(t *testing.T) {
 		"a member that never started": {rejoin, func(f *etcdops.Facts, _ *etcdops.Verdict) { f.Members[1].Name = "" }, true},
 		"a unit that is kept down":    {rejoin, func(f *etcdops.Facts, _ *etcdops.Verdict) { f.Nodes[1].Service.Held = true }, true},
 		"an API server that is off": {rejoin, func(f *etcdops.Facts, _ *etcdops.Verdict) {
-			f.Nodes[1].Plane = []etcdops.PlaneFacts{{Name: "kube-apiserver", Held: "/x"}}
+			f.Nodes[1].Plane = []nodeops.PlaneFacts{{Name: "kube-apiserver", Held: "/x"}}
 		}, true},
 		"a member that is down": {rejoin, func(f *etcdops.Facts, v *etcdops.Verdict) { down(f, v, 1, brokenDB) }, true},
 		"an old address in a list": {readdress, func(f *etcdops.Facts, _ *etcdops.Verdict) {

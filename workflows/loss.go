@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
@@ -21,35 +22,35 @@ import (
 
 // AssessLoss returns what the plan for a request would state, by the facts alone. source is the snapshot of a restore
 // or a rebuild; zero if none is known. A recovery has to run before its loss is known.
-func AssessLoss(f etcdops.Facts, v etcdops.Verdict, r Request, source etcdops.Snapshot, recovery etcdops.Recovery) dataloss.Statement {
+func AssessLoss(f etcdops.Facts, v etcdops.Verdict, r planning.Request, source nodeops.Snapshot, recovery etcdops.Recovery) dataloss.Statement {
 	r = narrowRebuild(f, v, r)
 	r.Tag = f.CollectedAt.UTC().Format(engine.TagLayout)
 	if recovery != "" {
 		return stateUnknown(msg.M("loss.reason.not-run."+string(recovery)), msg.M("loss.settle.run", "procedure", string(r.Procedure), "flag", string(recovery)))
 	}
-	base := Stored{Facts: f, Verdict: v}
+	base := planning.Stored{Facts: f, Verdict: v}
 	if source.Path != "" {
-		base.Snapshots = []etcdops.Snapshot{source}
+		base.Snapshots = []nodeops.Snapshot{source}
 	}
 	return stateLoss(planning.NewInput(base, r))
 }
 
 // FindRecommendedSnapshot returns the snapshot that a restore uses unless the operator chooses; zero if there is none.
-func FindRecommendedSnapshot(f etcdops.Facts, v etcdops.Verdict) etcdops.Snapshot {
-	usable := slices.DeleteFunc(f.Snapshots(), func(s etcdops.Snapshot) bool { return !s.Usable() })
+func FindRecommendedSnapshot(f etcdops.Facts, v etcdops.Verdict) nodeops.Snapshot {
+	usable := slices.DeleteFunc(f.Snapshots(), func(s nodeops.Snapshot) bool { return !s.Usable() })
 	if len(usable) == 0 {
-		return etcdops.Snapshot{}
+		return nodeops.Snapshot{}
 	}
 	return usable[FindDefaultSource(usable, v)]
 }
 
 // FindDefaultSource returns the index of the source that a restore uses unless the operator chooses, in a sorted list.
 // The database that a recommended salvage starts from is no alternative to it, so any other good source comes first.
-func FindDefaultSource(sources []etcdops.Snapshot, v etcdops.Verdict) int {
+func FindDefaultSource(sources []nodeops.Snapshot, v etcdops.Verdict) int {
 	r := v.Recommended
-	at := slices.IndexFunc(sources, func(s etcdops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == r.Snapshot })
-	if at < 0 && r.Procedure == etcdops.ProcedureSalvage {
-		at = slices.IndexFunc(sources, func(s etcdops.Snapshot) bool {
+	at := slices.IndexFunc(sources, func(s nodeops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == r.Snapshot })
+	if at < 0 && r.Procedure == nodeops.ProcedureSalvage {
+		at = slices.IndexFunc(sources, func(s nodeops.Snapshot) bool {
 			return s.Usable() && s.Trusted() && !s.Foreign && (s.Kind != etcddb.Data || !slices.Contains(r.Nodes, s.Node))
 		})
 	}
@@ -64,17 +65,17 @@ func stateLoss(in *planning.Input) dataloss.Statement {
 	case in.Undone != nil && in.Undone.MayServe():
 		return stateRollbackLoss(in)
 	case in.Undone != nil:
-	case r.Procedure == etcdops.ProcedureRestore, r.Procedure == etcdops.ProcedureRebuild:
+	case r.Procedure == nodeops.ProcedureRestore, r.Procedure == nodeops.ProcedureRebuild:
 		return stateRestoreLoss(in)
-	case r.Procedure == etcdops.ProcedureSalvage:
+	case r.Procedure == nodeops.ProcedureSalvage:
 		return stateSalvageLoss(in)
-	case r.Procedure == etcdops.ProcedurePractice:
+	case r.Procedure == nodeops.ProcedurePractice:
 		return stateAtMost(query.LastRevision(in.Facts), time.Time{}, msg.M("practice.lost"))
 	case replacesUnreadData(in):
 		return stateUnknown(msg.M("loss.reason.uncompared"), msg.M("loss.settle.unread", "node", r.Nodes[0], "path", in.Node(r.Nodes[0]).Data.Path))
-	case (r.Procedure == etcdops.ProcedureRejoin || replacesData(in)) && in.Verdict.Quorum.Holds:
+	case (r.Procedure == nodeops.ProcedureRejoin || replacesData(in)) && in.Verdict.Quorum.Holds:
 		return stateRejoinLoss(in)
-	case r.Procedure == etcdops.ProcedureRejoin:
+	case r.Procedure == nodeops.ProcedureRejoin:
 		return stateUnknown(msg.M("loss.reason.no-majority"), msg.M("loss.settle.recommended"))
 	case len(r.DeleteNodes) > 0:
 		names := slices.Compact(slices.Sorted(slices.Values(r.DeleteNodes)))
@@ -161,17 +162,17 @@ func isInconclusive(r etcddb.Relation) bool {
 // a restart, so a healthy member that already ran at the database's last write rules it out. After a power cut, the
 // member's WAL would show it, by an entry or a revision that the majority lacks. Only that WAL is left if the member
 // keeps crashing, because each start writes to the database.
-func isHeldByMajority(in *planning.Input, n etcdops.NodeFacts, own etcdops.Copy) bool {
+func isHeldByMajority(in *planning.Input, n nodeops.NodeFacts, own etcdops.Copy) bool {
 	f, v := in.Facts, in.Verdict
 	suspected := slices.ContainsFunc(v.Causes, func(c etcdops.Cause) bool {
 		return c.ID == "data-parted" || c.Node == n.Node && c.ID == "cluster-id-mismatch"
 	})
-	if in.Request.Procedure != etcdops.ProcedureRejoin || !v.Quorum.Holds || notTheirs(in) || suspected || own.Modified.IsZero() {
+	if in.Request.Procedure != nodeops.ProcedureRejoin || !v.Quorum.Holds || notTheirs(in) || suspected || own.Modified.IsZero() {
 		return false
 	}
 	const rounding = time.Second // of a service's age
 	lastWrite := own.Modified.Add(-time.Duration(n.Host.SkewMillis) * time.Millisecond)
-	return slices.ContainsFunc(f.Nodes, func(witness etcdops.NodeFacts) bool {
+	return slices.ContainsFunc(f.Nodes, func(witness nodeops.NodeFacts) bool {
 		e := witness.Endpoint
 		started := f.CollectedAt.Add(-time.Duration(witness.Service.SinceSeconds) * time.Second)
 		ranThen := witness.Service.SinceSeconds >= 0 && !started.After(lastWrite.Add(rounding))
@@ -181,7 +182,7 @@ func isHeldByMajority(in *planning.Input, n etcdops.NodeFacts, own etcdops.Copy)
 }
 
 // isAheadOf reports whether a stopped member's files show a revision or a committed entry that a running one lacks.
-func isAheadOf(e etcdops.EndpointFacts, log etcdops.LogFacts, own etcdops.Copy) bool {
+func isAheadOf(e nodeops.EndpointFacts, log nodeops.LogFacts, own etcdops.Copy) bool {
 	return max(own.Revision, log.SeenRevision) > e.Revision || log.Known() && (log.ClusterID != e.ClusterID || log.Commit > e.RaftIndex)
 }
 
@@ -244,7 +245,7 @@ func listLaterRenamed(f etcdops.Facts, survivor etcdops.Copy) []etcdops.Copy {
 }
 
 // noteNoneSeen adds to a salvage's at-most statement that no node shows a write which the source lacks.
-func noteNoneSeen(in *planning.Input, s dataloss.Statement, source etcdops.NodeFacts, others []string) dataloss.Statement {
+func noteNoneSeen(in *planning.Input, s dataloss.Statement, source nodeops.NodeFacts, others []string) dataloss.Statement {
 	own, _ := in.Facts.Copies.Of(source.Node)
 	revision, lastEntry := max(own.Revision, source.Endpoint.Revision), max(source.Log.Index, source.Endpoint.RaftIndex)
 	mayBeAhead := func(node string) bool {
@@ -270,7 +271,7 @@ func noteNoneSeen(in *planning.Input, s dataloss.Statement, source etcdops.NodeF
 
 // wasCurrent reports whether a member had the cluster's writes until they stopped. One that has been down for a week also
 // has the newest data once the others have lost theirs.
-func wasCurrent(in *planning.Input, n etcdops.NodeFacts, own etcdops.Copy) bool {
+func wasCurrent(in *planning.Input, n nodeops.NodeFacts, own etcdops.Copy) bool {
 	const tolerance = 10 * time.Minute
 	stopped := in.Verdict.NoWritesSince
 	started := in.Facts.CollectedAt.Add(-time.Duration(n.Service.SinceSeconds) * time.Second)

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/workflows/planning"
@@ -120,7 +121,7 @@ func matchSurvivor(in *planning.Input, s dataloss.Statement, snapshot etcdops.Co
 
 // adoptSalvageLoss says that a source loses what the recommended salvage does, if it has the survivor's data up to the same revision.
 func adoptSalvageLoss(in *planning.Input, s dataloss.Statement, revision int64) dataloss.Statement {
-	if s.Kind != dataloss.AtMost || s.Objects > 0 || in.Verdict.Recommended.Procedure != etcdops.ProcedureSalvage {
+	if s.Kind != dataloss.AtMost || s.Objects > 0 || in.Verdict.Recommended.Procedure != nodeops.ProcedureSalvage {
 		return s
 	}
 	survivor, _ := in.SalvageSource()
@@ -165,7 +166,7 @@ func narrowByReplay(in *planning.Input, s dataloss.Statement, oneHistory bool, g
 		s.Reason = msg.M("loss.reason.end-unproved")
 	case slices.ContainsFunc(goes, isUnread):
 		s.Reason = msg.M("loss.reason.uncompared")
-	case slices.ContainsFunc(in.Facts.Nodes, etcdops.NodeFacts.SkipsFsync):
+	case slices.ContainsFunc(in.Facts.Nodes, nodeops.NodeFacts.SkipsFsync):
 		s.Reason = msg.M("loss.reason.no-fsync")
 	case end > revision:
 		s.Kind, s.UntilRevision = dataloss.Known, end
@@ -240,7 +241,7 @@ func narrowByMembers(in *planning.Input, s dataloss.Statement, goes []string) da
 }
 
 // mayHideWrites reports whether a node may have writes that its database does not show.
-func mayHideWrites(n etcdops.NodeFacts, how fate, r etcddb.Relation, logApplied bool) bool {
+func mayHideWrites(n nodeops.NodeFacts, how fate, r etcddb.Relation, logApplied bool) bool {
 	return how == goesUnread || how == goesPerhaps || r.Line == etcddb.Parted || !n.Reachable || n.WAL.HasWAL && !logApplied || n.SkipsFsync()
 }
 
@@ -259,11 +260,11 @@ func findLastRevision(in *planning.Input, nodes []string) (last int64) {
 // dateSnapshot returns a time up to which a snapshot has the cluster's writes, or zero. The file's own time does not
 // count, because a copy has a later one. The time in its name stands in only for content that was not read: a member
 // without quorum gives snapshots of older data.
-func dateSnapshot(f etcdops.Facts, s etcdops.Snapshot) time.Time {
+func dateSnapshot(f etcdops.Facts, s nodeops.Snapshot) time.Time {
 	if c, ok := fromFile(s.Node, s.Path)(f); ok && !c.DateWrites().IsZero() {
 		return c.DateWrites()
 	}
-	if named, ok := etcdops.ParseSnapshotName(path.Base(s.Path)); ok && s.Condition != etcddb.Whole {
+	if named, ok := nodeops.ParseSnapshotName(path.Base(s.Path)); ok && s.Condition != etcddb.Whole {
 		return named.TakenAt
 	}
 	return s.AsOf

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/backupfile"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
@@ -41,7 +42,7 @@ func TestLossOfReplacingACorruptMember(t *testing.T) {
 			{Copy: etcddb.Copy{Node: "master-3", Kind: etcddb.Data, Path: "/db", Condition: etcddb.Damaged, Modified: f.CollectedAt.Add(-time.Minute)}},
 		}}
 		c.change(&f, &f.Copies.List[1])
-		p := mustBuild(t, noSite{}, f, v, Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-3"}})
+		p := mustBuild(t, noSite{}, f, v, planning.Request{Procedure: nodeops.ProcedureRejoin, Nodes: []string{"master-3"}})
 		warns := findingOf(t, p, "newer-data-exists").Result == engine.Warn
 		if p.Loss.Kind != c.want || warns != (c.want == dataloss.Unknown) {
 			t.Errorf("%s: the loss is %+v and the check warns: %t, want %s", name, p.Loss, warns, c.want)
@@ -53,33 +54,35 @@ func TestLossOfReplacingACorruptMember(t *testing.T) {
 func cutPower(f *etcdops.Facts, ahead uint64) {
 	e := f.Nodes[0].Endpoint
 	f.Nodes[0].Service.SinceSeconds, f.Nodes[1].Service.SinceSeconds = 10, 10
-	f.Nodes[2].Log = etcdops.LogFacts{ClusterID: e.ClusterID, Term: e.RaftTerm - 1, Index: e.RaftIndex + ahead}
+	f.Nodes[2].Log = nodeops.LogFacts{ClusterID: e.ClusterID, Term: e.RaftTerm - 1, Index: e.RaftIndex + ahead}
 }
 
 // replayedCluster returns three corrupt members, and the snapshot of a complete replay from revision 385 to 413.
-func replayedCluster() (Stored, Request) {
-	end := etcdops.LogFacts{ClusterID: "c1", Term: 3, Index: 900}
+func replayedCluster() (planning.Stored, planning.Request) {
+	end := nodeops.LogFacts{ClusterID: "c1", Term: 3, Index: 900}
 	f, v := factsOf(3)
 	v.Quorum.Holds = false
 	f.Copies.List = []etcdops.Copy{{Reference: true, Copy: etcddb.Copy{Node: etcdops.LocalNode, Kind: etcddb.Snapshot, Path: "/r.db", Condition: etcddb.Whole, Revision: 413}}}
 	for i, n := range f.Nodes {
-		f.Nodes[i].Endpoint, f.Nodes[i].Log, f.Nodes[i].WAL.HasWAL = etcdops.EndpointFacts{}, end, true
+		f.Nodes[i].Endpoint, f.Nodes[i].Log, f.Nodes[i].WAL.HasWAL = nodeops.EndpointFacts{}, end, true
 		f.Copies.List = append(f.Copies.List, etcdops.Copy{Copy: etcddb.Copy{Node: n.Node, Kind: etcddb.Data, Path: "/db", Condition: etcddb.Damaged}})
 	}
-	return Stored{Facts: f, Verdict: v, Snapshots: []etcdops.Snapshot{{Node: etcdops.LocalNode, Path: "/r.db", Revision: 413}}},
-		Request{Procedure: etcdops.ProcedureRestore, Replay: planning.Replay{BaseRevision: 385, End: end, CompleteAt: f.CollectedAt}, Caveats: Caveats{Checked: true}}
+	return planning.Stored{Facts: f, Verdict: v, Snapshots: []nodeops.Snapshot{{Node: etcdops.LocalNode, Path: "/r.db", Revision: 413}}},
+		planning.Request{Procedure: nodeops.ProcedureRestore, Replay: planning.Replay{BaseRevision: 385, End: end, CompleteAt: f.CollectedAt}, Caveats: Caveats{Checked: true}}
 }
 
 func TestLossOfARestore(t *testing.T) {
-	until := func(r *Request) { r.Replay.CompleteAt, r.Replay.Discarded = time.Time{}, &Discarded{Revision: 420} }
-	readable := func(s *Stored, r *Request, applied uint64) {
+	until := func(r *planning.Request) {
+		r.Replay.CompleteAt, r.Replay.Discarded = time.Time{}, &Discarded{Revision: 420}
+	}
+	readable := func(s *planning.Stored, r *planning.Request, applied uint64) {
 		r.Replay = planning.Replay{}
 		for i := range s.Facts.Nodes {
 			c := &s.Facts.Copies.List[i+1]
 			c.Revision, c.Applied, c.To = 420, applied, etcddb.Relation{Line: etcddb.Newer, Common: 413}
 		}
 	}
-	emptied := func(s *Stored, r *Request) {
+	emptied := func(s *planning.Stored, r *planning.Request) {
 		r.Replay, s.Verdict.State, s.Facts.Copies.List[1].Empty = planning.Replay{}, etcdops.ClusterReplaced, true
 	}
 	taken := time.Unix(1e9, 0).UTC()
@@ -87,51 +90,60 @@ func TestLossOfARestore(t *testing.T) {
 	none, unknown := dataloss.Bounds{Kind: dataloss.None}, dataloss.Bounds{Kind: dataloss.Unknown}
 	atMost, known := dataloss.Bounds{Kind: dataloss.AtMost, AfterRevision: 413}, dataloss.Bounds{Kind: dataloss.Known, AfterRevision: 413, UntilRevision: 420}
 	for name, c := range map[string]struct {
-		change func(*Stored, *Request)
+		change func(*planning.Stored, *planning.Request)
 		want   dataloss.Bounds
 		says   string
 	}{
-		"complete":             {func(*Stored, *Request) {}, none, "Snapshot revision 385 + 28 from the WAL = 413: nothing lost."},
-		"one corrupt WAL":      {func(s *Stored, _ *Request) { s.Facts.Nodes[0].Log = etcdops.LogFacts{} }, none, "nothing lost"},
-		"no majority":          {func(_ *Stored, r *Request) { r.Replay.CompleteAt = time.Time{} }, atMost, "385 + 28 from the WAL = 413: later writes may be lost"},
-		"an earlier version's": {func(_ *Stored, r *Request) { r.Caveats = Caveats{} }, atMost, "do not show"},
-		"a doubt":              {func(_ *Stored, r *Request) { r.Caveats.Doubt = msg.Raw("A later term.") }, atMost, "A later term."},
-		"a quorum serves":      {func(s *Stored, _ *Request) { s.Verdict.Quorum.Holds = true }, atMost, "accepts writes"},
-		"a log has grown":      {func(s *Stored, _ *Request) { s.Facts.Nodes[1].Log.Index++ }, atMost, "beyond the replayed WALs"},
-		"another cluster":      {func(s *Stored, _ *Request) { s.Facts.Nodes[1].Log.ClusterID = "c2" }, atMost, "could not be compared"},
-		"until":                {func(_ *Stored, r *Request) { until(r) }, known, "(7, up to revision 420)"},
-		"until, in doubt":      {func(_ *Stored, r *Request) { until(r); r.Caveats.Doubt = msg.Raw("A gap.") }, atMost, "at least 7"},
-		"inexact rescue":       {func(_ *Stored, r *Request) { r.Rescue = &Rescue{Complete: true, Lost: 1} }, unknown, "1 lost"},
+		"complete":             {func(*planning.Stored, *planning.Request) {}, none, "Snapshot revision 385 + 28 from the WAL = 413: nothing lost."},
+		"one corrupt WAL":      {func(s *planning.Stored, _ *planning.Request) { s.Facts.Nodes[0].Log = nodeops.LogFacts{} }, none, "nothing lost"},
+		"no majority":          {func(_ *planning.Stored, r *planning.Request) { r.Replay.CompleteAt = time.Time{} }, atMost, "385 + 28 from the WAL = 413: later writes may be lost"},
+		"an earlier version's": {func(_ *planning.Stored, r *planning.Request) { r.Caveats = Caveats{} }, atMost, "do not show"},
+		"a doubt":              {func(_ *planning.Stored, r *planning.Request) { r.Caveats.Doubt = msg.Raw("A later term.") }, atMost, "A later term."},
+		"a quorum serves":      {func(s *planning.Stored, _ *planning.Request) { s.Verdict.Quorum.Holds = true }, atMost, "accepts writes"},
+		"a log has grown":      {func(s *planning.Stored, _ *planning.Request) { s.Facts.Nodes[1].Log.Index++ }, atMost, "beyond the replayed WALs"},
+		"another cluster":      {func(s *planning.Stored, _ *planning.Request) { s.Facts.Nodes[1].Log.ClusterID = "c2" }, atMost, "could not be compared"},
+		"until":                {func(_ *planning.Stored, r *planning.Request) { until(r) }, known, "(7, up to revision 420)"},
+		"until, in doubt":      {func(_ *planning.Stored, r *planning.Request) { until(r); r.Caveats.Doubt = msg.Raw("A gap.") }, atMost, "at least 7"},
+		"inexact rescue":       {func(_ *planning.Stored, r *planning.Request) { r.Rescue = &Rescue{Complete: true, Lost: 1} }, unknown, "1 lost"},
 		"unverified values": {
-			func(_ *Stored, r *Request) { r.Rescue = &Rescue{Complete: true, Unverified: 2, FirstUnverified: 300} },
+			func(_ *planning.Stored, r *planning.Request) {
+				r.Rescue = &Rescue{Complete: true, Unverified: 2, FirstUnverified: 300}
+			},
 			dataloss.Bounds{Kind: dataloss.AtMost, AfterRevision: 299, UntilRevision: 413, Objects: 2}, "values of 2",
 		},
-		"another history":   {func(_ *Stored, r *Request) { r.Caveats = Caveats{Doubt: msg.Raw("A rival."), Unbounded: true} }, unknown, "A rival."},
-		"plain, unreadable": {func(_ *Stored, r *Request) { r.Replay = planning.Replay{} }, unknown, "All writes after"},
+		"another history": {func(_ *planning.Stored, r *planning.Request) {
+			r.Caveats = Caveats{Doubt: msg.Raw("A rival."), Unbounded: true}
+		}, unknown, "A rival."},
+		"plain, unreadable": {func(_ *planning.Stored, r *planning.Request) { r.Replay = planning.Replay{} }, unknown, "All writes after"},
 		"plain, unreadable, only the file is dated": {
-			func(s *Stored, r *Request) { r.Replay, s.Snapshots[0].Modified = planning.Replay{}, taken },
+			func(s *planning.Stored, r *planning.Request) {
+				r.Replay, s.Snapshots[0].Modified = planning.Replay{}, taken
+			},
 			dataloss.Bounds{Kind: dataloss.Unknown}, "compare the cluster",
 		},
 		"plain, unreadable, dated": {
-			func(s *Stored, r *Request) {
+			func(s *planning.Stored, r *planning.Request) {
 				r.Replay, s.Facts.Copies.List[0].Kubernetes.AsOf = planning.Replay{}, taken
 			}, byTime, "All writes after",
 		},
 		"plain, over an emptied cluster, only the file is dated": {
-			func(s *Stored, r *Request) { emptied(s, r); s.Snapshots[0].Modified = taken }, unknown, "compare the cluster",
+			func(s *planning.Stored, r *planning.Request) { emptied(s, r); s.Snapshots[0].Modified = taken }, unknown, "compare the cluster",
 		},
 		"plain, over an emptied cluster, dated": {
-			func(s *Stored, r *Request) { emptied(s, r); s.Facts.Copies.List[0].Kubernetes.AsOf = taken }, byTime, "All writes after",
+			func(s *planning.Stored, r *planning.Request) {
+				emptied(s, r)
+				s.Facts.Copies.List[0].Kubernetes.AsOf = taken
+			}, byTime, "All writes after",
 		},
 		"plain, one member's data is gone": {
-			func(s *Stored, r *Request) {
+			func(s *planning.Stored, r *planning.Request) {
 				readable(s, r, 900)
 				s.Facts.Copies.List[0].Kubernetes.AsOf, s.Facts.Copies.List = taken, s.Facts.Copies.List[:3]
 				s.Facts.Nodes[2].Data.HasDB, s.Facts.Nodes[2].WAL.HasWAL = false, false
 			}, byTime, "All writes after",
 		},
-		"plain, readable":   {func(s *Stored, r *Request) { readable(s, r, 900) }, known, "All writes after"},
-		"plain, longer WAL": {func(s *Stored, r *Request) { readable(s, r, 899) }, atMost, "All writes after"},
+		"plain, readable":   {func(s *planning.Stored, r *planning.Request) { readable(s, r, 900) }, known, "All writes after"},
+		"plain, longer WAL": {func(s *planning.Stored, r *planning.Request) { readable(s, r, 899) }, atMost, "All writes after"},
 	} {
 		stored, request := replayedCluster()
 		c.change(&stored, &request)
@@ -158,7 +170,7 @@ func TestLossFollowsTheDescentOfTheSnapshot(t *testing.T) {
 			if deleted {
 				stored.Facts.Copies.List = stored.Facts.Copies.List[:1]
 			}
-			got := stateLoss(planning.NewInput(stored, Request{Procedure: etcdops.ProcedureRestore}))
+			got := stateLoss(planning.NewInput(stored, planning.Request{Procedure: nodeops.ProcedureRestore}))
 			said := msg.New("en").S(sentences(got.ListSentences()...))
 			unbounded := descent == etcddb.OfOther || descent == etcddb.Undecided
 			if got.Kind == dataloss.Unknown != unbounded || got.After.IsZero() != unbounded || !strings.Contains(said, says) {
@@ -192,7 +204,7 @@ func survivedCluster() (etcdops.Facts, etcdops.Verdict) {
 	f, v := factsOf(3)
 	down(&f, &v, 1, brokenDB)
 	down(&f, &v, 2, brokenDB)
-	v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureSalvage, Nodes: []string{"master-1"}}
+	v.Recommended = etcdops.Recommendation{Procedure: nodeops.ProcedureSalvage, Nodes: []string{"master-1"}}
 	f.Nodes[0].Endpoint.Revision, f.Nodes[0].Endpoint.Healthy = 413, false
 	recent := etcddb.Kubernetes{AsOf: f.CollectedAt.Add(-time.Minute)}
 	f.Copies.List = []etcdops.Copy{
@@ -203,7 +215,7 @@ func survivedCluster() (etcdops.Facts, etcdops.Verdict) {
 		},
 	}
 	for i := 1; i < 3; i++ {
-		f.Nodes[i].Data.HasDB, f.Nodes[i].WAL.HasWAL, f.Nodes[i].Log = true, false, etcdops.LogFacts{}
+		f.Nodes[i].Data.HasDB, f.Nodes[i].WAL.HasWAL, f.Nodes[i].Log = true, false, nodeops.LogFacts{}
 		f.Copies.List = append(f.Copies.List, etcdops.Copy{Copy: etcddb.Copy{
 			Node: f.Nodes[i].Node, Kind: etcddb.Data, Path: "/db", Condition: etcddb.Damaged, Revision: 1,
 			Unreadable: &backupfile.UnreadableError{Cause: backupfile.CauseOtherBolt},
@@ -231,7 +243,7 @@ func TestSalvageSaysWhenNoLossWasSeen(t *testing.T) {
 	} {
 		f, v := survivedCluster()
 		c.change(&f, &v)
-		got := AssessLoss(f, v, Request{Procedure: etcdops.ProcedureSalvage, Nodes: []string{"master-1"}}, etcdops.Snapshot{}, "")
+		got := AssessLoss(f, v, planning.Request{Procedure: nodeops.ProcedureSalvage, Nodes: []string{"master-1"}}, nodeops.Snapshot{}, "")
 		if got.Kind != dataloss.AtMost || got.Seen.None != c.want {
 			t.Errorf("%s: got %+v and %+v", name, got.Bounds, got.Seen)
 		}
@@ -240,7 +252,7 @@ func TestSalvageSaysWhenNoLossWasSeen(t *testing.T) {
 
 func TestWipedDataIsNotCalledKept(t *testing.T) {
 	f, v := survivedCluster()
-	loss := AssessLoss(f, v, Request{Procedure: etcdops.ProcedureSalvage, Nodes: []string{"master-1"}}, etcdops.Snapshot{}, "")
+	loss := AssessLoss(f, v, planning.Request{Procedure: nodeops.ProcedureSalvage, Nodes: []string{"master-1"}}, nodeops.Snapshot{}, "")
 	got := said("en", loss.Done().ListSentences())
 	if !strings.Contains(got, "after revision 413 was found") || !strings.Contains(got, "etcd on master-2") || strings.Contains(got, "Kept at") {
 		t.Errorf("the report says:\n%s", got)
@@ -249,7 +261,7 @@ func TestWipedDataIsNotCalledKept(t *testing.T) {
 
 func TestRestoreCountsTheWritesThatASurvivorHas(t *testing.T) {
 	f, v := survivedCluster()
-	got := AssessLoss(f, v, Request{Procedure: etcdops.ProcedureRestore}, etcdops.Snapshot{Node: "master-1", Path: "/s.db", Revision: 386}, "")
+	got := AssessLoss(f, v, planning.Request{Procedure: nodeops.ProcedureRestore}, nodeops.Snapshot{Node: "master-1", Path: "/s.db", Revision: 386}, "")
 	if got.Kind != dataloss.AtMost || got.Seen != (dataloss.Seen{Writes: 27, Revision: 386}) {
 		t.Errorf("got %+v and %+v", got.Bounds, got.Seen)
 	}
@@ -261,13 +273,13 @@ func TestRestoreBesideASalvageDoesNotUseTheSurvivorsDatabase(t *testing.T) {
 		{Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Data, Path: "/db", Condition: etcddb.Whole, Revision: 413, Keys: 9}},
 		{Copy: etcddb.Copy{Node: "master-1", Kind: etcddb.Snapshot, Path: "/s.db", Condition: etcddb.Whole, Revision: 386, Keys: 9}},
 	}
-	for p, want := range map[etcdops.Procedure]string{etcdops.ProcedureSalvage: "/s.db", etcdops.ProcedureRestart: "/db"} {
+	for p, want := range map[nodeops.Procedure]string{nodeops.ProcedureSalvage: "/s.db", nodeops.ProcedureRestart: "/db"} {
 		v.Recommended = etcdops.Recommendation{Procedure: p, Nodes: []string{"master-1"}}
 		if got := FindRecommendedSnapshot(f, v).Path; got != want {
 			t.Errorf("beside a %s: got %q, want %q", p, got, want)
 		}
 	}
-	v.Recommended.Procedure = etcdops.ProcedureSalvage
+	v.Recommended.Procedure = nodeops.ProcedureSalvage
 	sources := f.Snapshots()
 	if sources[1].Foreign = true; FindDefaultSource(sources, v) != 0 {
 		t.Error("another cluster's snapshot is preferred to the survivor's database")

@@ -3,7 +3,7 @@ package workflows
 import (
 	"time"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -14,7 +14,7 @@ func LostSince(p engine.Plan) (time.Time, bool) {
 	if loss.Kind == "" {
 		loss = dataloss.ConvertEarlier(p.Lost)
 	}
-	return loss.After, !loss.After.IsZero() && p.Undoes == "" && p.Procedure != string(etcdops.ProcedureRejoin) && p.Procedure != string(etcdops.ProcedureSalvage)
+	return loss.After, !loss.After.IsZero() && p.Undoes == "" && p.Procedure != string(nodeops.ProcedureRejoin) && p.Procedure != string(nodeops.ProcedureSalvage)
 }
 
 // SnapshotWrittenAt returns when the file that a plan restores was last written, or zero if that is unknown. The

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/manual"
@@ -58,17 +59,17 @@ func describeManual(d *draft, m manual.Planner) error {
 	nodes, seed := in.Request.Nodes, m.ChooseSeed()
 	d.Kept(msg.M("restore.kept", "aside", in.AsideSuffix()))
 	switch name := in.Request.Procedure; {
-	case name == etcdops.ProcedureRestore:
+	case name == nodeops.ProcedureRestore:
 		d.Title(msg.M("runbook.title.restore", "node", seed))
-	case name == etcdops.ProcedureSalvage:
+	case name == nodeops.ProcedureSalvage:
 		d.Title(msg.M("runbook.title.salvage", "node", seed))
-	case name == etcdops.ProcedureRejoin && len(nodes) == 1:
+	case name == nodeops.ProcedureRejoin && len(nodes) == 1:
 		d.Title(msg.M("rejoin.title", "member", in.Label(nodes[0]), "node", nodes[0]))
 		d.Kept(msg.M("rejoin.kept", "aside", in.AsidePath(nodes[0])))
-	case name == etcdops.ProcedureRestart && len(nodes) > 0:
+	case name == nodeops.ProcedureRestart && len(nodes) > 0:
 		d.Title(msg.M("restart.title", "members", in.Labels(nodes)))
 		d.Kept(msg.M("restart.kept"))
-	case name == etcdops.ProcedureRejoin:
+	case name == nodeops.ProcedureRejoin:
 		return badRequest(msg.M("request.rejoin"))
 	default:
 		return badRequest(msg.M("request.restart"))
@@ -93,7 +94,7 @@ func listManualGuards(in *planning.Input, m manual.Planner) []guard.Rule {
 	switch {
 	case in.Replaces():
 		nodes, rules = m.ListServers(), listManualReplaceGuards(in, m, mended)
-	case in.Request.Procedure == etcdops.ProcedureRejoin:
+	case in.Request.Procedure == nodeops.ProcedureRejoin:
 		node := nodes[0]
 		rules = []guard.Rule{
 			guard.RequireReachable(nodes), guard.RequireQuorumAfterRemoval(node), guard.RequireNoPendingMember(node),
@@ -119,7 +120,7 @@ func listManualReplaceGuards(in *planning.Input, m manual.Planner, mended []stri
 	var rules []guard.Rule
 	switch {
 	case m.IsReaddress():
-	case in.Request.Procedure == etcdops.ProcedureSalvage:
+	case in.Request.Procedure == nodeops.ProcedureSalvage:
 		rules = append(listSurvivorGuards(in, all), requireQuorumLost(in), guard.RequireOldMajorityDead(in.Gone()))
 	default:
 		mended = append(mended, "nospace-alarm")
@@ -133,7 +134,7 @@ func listManualReplaceGuards(in *planning.Input, m manual.Planner, mended []stri
 	}
 	return append([]guard.Rule{
 		guard.RequireClusterReachable(all), guard.RequireSaneDataDir(all), guard.RequireNoOutsideCause(all, mended...),
-		guard.RequireSpace(all, func(f etcdops.Facts, n etcdops.NodeFacts) int64 {
+		guard.RequireSpace(all, func(f etcdops.Facts, n nodeops.NodeFacts) int64 {
 			if n.Node == seed {
 				return restoreNeeds(in, f, n)
 			}
@@ -143,11 +144,11 @@ func listManualReplaceGuards(in *planning.Input, m manual.Planner, mended []stri
 }
 
 // assessManual judges a procedure's runbook. Its Verdict stays blocked, because apply will not run it.
-func assessManual(p procedure, f etcdops.Facts, v etcdops.Verdict, r Request) Assessed {
+func assessManual(p procedure, f etcdops.Facts, v etcdops.Verdict, r planning.Request) Assessed {
 	if len(r.Nodes) == 0 { // No node needs it, but scripts find every procedure in the list.
 		return Assessed{Procedure: p.name, Nodes: query.NodeNames(f), Verdict: Blocked, Why: msg.M("runbook.see-plan")}
 	}
-	pl := newPlanner(nil, Stored{Facts: f, Verdict: v}, r)
+	pl := newPlanner(nil, planning.Stored{Facts: f, Verdict: v}, r)
 	m := manual.NewPlanner(pl.In, runbook.Access{})
 	if why := m.Refuse(); !why.Zero() {
 		return assessed(p.name, r.Nodes, pl.Guards(refuseOnPlatform(why)))
@@ -157,8 +158,8 @@ func assessManual(p procedure, f etcdops.Facts, v etcdops.Verdict, r Request) As
 	if a.Runbook == Blocked {
 		return a
 	}
-	if p.name == etcdops.ProcedureRestore { // Any snapshot gives the same steps, once it is on the seed.
-		pl.In.Snapshots = []etcdops.Snapshot{{Node: m.ChooseSeed()}}
+	if p.name == nodeops.ProcedureRestore { // Any snapshot gives the same steps, once it is on the seed.
+		pl.In.Snapshots = []nodeops.Snapshot{{Node: m.ChooseSeed()}}
 	}
 	for _, step := range m.Write().Steps {
 		a.Stages = append(a.Stages, StageTitle{Title: msg.M("runbook.outline", "title", step.Title, "node", step.Node)})

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/guardtest"
 	"github.com/novatui/novatui/workflows/manual"
 	"github.com/novatui/novatui/workflows/planning"
@@ -17,21 +17,21 @@ import (
 
 // TestGoldenRunbooks is TestGoldenPlans for the procedures that are performed by hand.
 func TestGoldenRunbooks(t *testing.T) {
-	for _, platform := range []etcdops.Platform{etcdops.PlatformK3s, etcdops.PlatformRKE2, etcdops.PlatformK0s} {
-		for _, procedure := range []etcdops.Procedure{etcdops.ProcedureRestart, etcdops.ProcedureRejoin, etcdops.ProcedureSalvage, etcdops.ProcedureRestore} {
+	for _, platform := range []nodeops.Platform{nodeops.PlatformK3s, nodeops.PlatformRKE2, nodeops.PlatformK0s} {
+		for _, procedure := range []nodeops.Procedure{nodeops.ProcedureRestart, nodeops.ProcedureRejoin, nodeops.ProcedureSalvage, nodeops.ProcedureRestore} {
 			var s planning.Stored
 			s.Facts, s.Verdict = guardtest.NewDistroFacts(platform)
 			r, name := planning.Request{Procedure: procedure, Tag: guardTag}, fmt.Sprintf("%s-%s", platform, procedure)
 			switch procedure {
-			case etcdops.ProcedureRestore:
-				s.Snapshots = []etcdops.Snapshot{guardtest.NewDistroSnapshot(s.Facts, "master-2")}
-			case etcdops.ProcedureSalvage:
+			case nodeops.ProcedureRestore:
+				s.Snapshots = []nodeops.Snapshot{guardtest.NewDistroSnapshot(s.Facts, "master-2")}
+			case nodeops.ProcedureSalvage:
 				s.Facts.Nodes[1].Endpoint.Revision++
 			default:
 				r.Nodes = []string{"master-1"} // It has no server to join.
 			}
 			compareGolden(t, name, formatRunbook(s, r))
-			if platform == etcdops.PlatformK0s && procedure == etcdops.ProcedureRestore {
+			if platform == nodeops.PlatformK0s && procedure == nodeops.ProcedureRestore {
 				s.Snapshots[0].Distro.K0s = &etcddb.K0sArchive{PeerAddress: "10.0.0.2"}
 				compareGolden(t, name+"-archive", formatRunbook(s, r))
 			}

@@ -4,7 +4,9 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // TestWhatWasMendedMeanwhileIsNotStopped: a run may be resumed long after it
@@ -12,31 +14,31 @@ import (
 // the first harm done.
 func TestWhatWasMendedMeanwhileIsNotStopped(t *testing.T) {
 	for name, c := range map[string]struct {
-		procedure   etcdops.Procedure
+		procedure   nodeops.Procedure
 		fallen      []int // when the plan was made
 		now         []int // when the step comes
 		step, guard string
 	}{
 		"rejoin, the member is healthy again": {
-			procedure: etcdops.ProcedureRejoin, fallen: []int{1}, step: "stop/master-2", guard: "remove-healthy",
+			procedure: nodeops.ProcedureRejoin, fallen: []int{1}, step: "stop/master-2", guard: "remove-healthy",
 		},
 		"rejoin, another member fell": {
-			procedure: etcdops.ProcedureRejoin, fallen: []int{1}, now: []int{1, 2}, step: "stop/master-2", guard: "quorum-holds-remove",
+			procedure: nodeops.ProcedureRejoin, fallen: []int{1}, now: []int{1, 2}, step: "stop/master-2", guard: "quorum-holds-remove",
 		},
 		"rejoin, as it was": {
-			procedure: etcdops.ProcedureRejoin, fallen: []int{1}, now: []int{1}, step: "stop/master-2",
+			procedure: nodeops.ProcedureRejoin, fallen: []int{1}, now: []int{1}, step: "stop/master-2",
 		},
 		"restore, quorum is back": {
-			procedure: etcdops.ProcedureRestore, fallen: []int{0, 1, 2}, now: []int{2}, step: "stop/master-1", guard: "restore-while-quorum",
+			procedure: nodeops.ProcedureRestore, fallen: []int{0, 1, 2}, now: []int{2}, step: "stop/master-1", guard: "restore-while-quorum",
 		},
 		"restore, as it was": {
-			procedure: etcdops.ProcedureRestore, fallen: []int{0, 1, 2}, now: []int{0, 1, 2}, step: "stop/master-1",
+			procedure: nodeops.ProcedureRestore, fallen: []int{0, 1, 2}, now: []int{0, 1, 2}, step: "stop/master-1",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f, v := fallen(c.fallen)
-			r := Request{Procedure: c.procedure, Nodes: []string{"master-2"}, Tag: "20261103-140314"}
-			pl := newPlanner(noSite{}, Stored{Facts: f, Verdict: v, Snapshots: []etcdops.Snapshot{goodSnapshot("master-1")}}, r)
+			r := planning.Request{Procedure: c.procedure, Nodes: []string{"master-2"}, Tag: "20261103-140314"}
+			pl := newPlanner(noSite{}, planning.Stored{Facts: f, Verdict: v, Snapshots: []nodeops.Snapshot{goodSnapshot("master-1")}}, r)
 			p, err := build(pl)
 			if err != nil {
 				t.Fatal(err)

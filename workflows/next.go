@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // Next is what a repair that follows the recommendations does after a diagnosis.
@@ -14,7 +15,7 @@ type Next struct {
 	// Works means that nothing is left to repair: etcd is healthy, and Kubernetes works or is not on these nodes.
 	Works bool
 	// Procedure is empty unless novatui can run the recommendation.
-	Procedure etcdops.Procedure
+	Procedure nodeops.Procedure
 	Nodes     []string
 	// Key is equal for the same fix, or none, of the same causes.
 	Key string
@@ -33,7 +34,7 @@ func (n Next) IsRunnable() bool { return n.Procedure != "" }
 func ChooseNext(v etcdops.Verdict, assessed []Assessed) Next {
 	r, k := v.Recommended, v.Kubernetes.State
 	// The members that are left are healthy after a node has been reset, and so is one above its quota until the next write.
-	isUrgent := r.Unsafe || r.Procedure == etcdops.ProcedureFixCause || r.Procedure == etcdops.ProcedureJoin || r.Procedure == etcdops.ProcedureDefrag
+	isUrgent := r.Unsafe || r.Procedure == nodeops.ProcedureFixCause || r.Procedure == nodeops.ProcedureJoin || r.Procedure == nodeops.ProcedureDefrag
 	if v.State == etcdops.ClusterHealthy && !isUrgent && (k == etcdops.KubernetesWorking || k == etcdops.KubernetesAbsent) {
 		return Next{Works: true}
 	}
@@ -46,7 +47,7 @@ func ChooseNext(v etcdops.Verdict, assessed []Assessed) Next {
 		}
 	}
 	next := Next{Procedure: r.Procedure, Nodes: r.Nodes}
-	if r.Procedure == etcdops.ProcedureFixCause {
+	if r.Procedure == nodeops.ProcedureFixCause {
 		next.Nodes = a.Nodes
 	}
 	next.Key = fmt.Sprint(r.Procedure, next.Nodes, causes)
@@ -67,7 +68,7 @@ func DescribeWorking(v etcdops.Verdict, isRepaired bool) msg.Msg {
 
 // canFollow reports whether a recommendation can be planned and run as it stands.
 func canFollow(r etcdops.Recommendation, a Assessed) bool {
-	lacksSource := r.Procedure == etcdops.ProcedureRestore && r.Snapshot == "" && r.Recovery != etcdops.RecoveryRescue
+	lacksSource := r.Procedure == nodeops.ProcedureRestore && r.Snapshot == "" && r.Recovery != etcdops.RecoveryRescue
 	return (a.Verdict != Blocked || lacksOnlyPassword(a)) && a.Runbook == "" && !lacksSource && slices.Contains(Repairs(), string(r.Procedure))
 }
 
@@ -80,7 +81,7 @@ func listRootCauses(v etcdops.Verdict) []string {
 		}
 	}
 	for _, m := range v.Members {
-		if m.State == etcdops.StateUnreachable || m.State == etcdops.StateNoAccess {
+		if m.State == nodeops.StateUnreachable || m.State == nodeops.StateNoAccess {
 			causes = append(causes, m.Node+": "+string(m.State))
 		}
 	}
@@ -96,7 +97,7 @@ func isSettling(v etcdops.Verdict) bool {
 	}
 	// A crash loop counts as starting too, but has a cause.
 	isStarting := func(m etcdops.MemberVerdict) bool {
-		return (m.State == etcdops.StateStarting || m.State == etcdops.StateLearner) && !slices.ContainsFunc(v.Causes, func(c etcdops.Cause) bool {
+		return (m.State == nodeops.StateStarting || m.State == nodeops.StateLearner) && !slices.ContainsFunc(v.Causes, func(c etcdops.Cause) bool {
 			return c.Node == m.Node && c.Confidence == etcdops.Certain && (c.Data || c.Outside)
 		})
 	}

@@ -5,11 +5,12 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // FindLastBackup returns the path of the newest snapshot that is on the operator's machine; empty if there is none.
-func FindLastBackup(snapshots []etcdops.Snapshot) string {
-	var last etcdops.Snapshot
+func FindLastBackup(snapshots []nodeops.Snapshot) string {
+	var last nodeops.Snapshot
 	for _, s := range snapshots {
 		if s.Node == etcdops.LocalNode && s.Time().After(last.Time()) && fullbackup.FormatSaveArgs(s.Path) != "" {
 			last = s

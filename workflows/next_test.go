@@ -6,10 +6,11 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func TestLoopDecides(t *testing.T) {
-	restart, rejoin := Next{Procedure: etcdops.ProcedureRestart, Key: "restart"}, Next{Procedure: etcdops.ProcedureRejoin, Key: "rejoin"}
+	restart, rejoin := Next{Procedure: nodeops.ProcedureRestart, Key: "restart"}, Next{Procedure: nodeops.ProcedureRejoin, Key: "rejoin"}
 	works, unknown, likely, certain := Next{Works: true}, Next{MayPass: true}, Next{Key: "likely"}, Next{Key: "certain", NeedsPerson: true}
 	type turn struct {
 		after time.Duration
@@ -48,7 +49,7 @@ func TestLoopHasLimits(t *testing.T) {
 	for i := range maxFixes {
 		loop.RecordRun(strconv.Itoa(i), now)
 	}
-	if got := loop.Decide(Next{Procedure: etcdops.ProcedureRestart, Key: "new"}, now.Add(SettleLimit)); got != StopLimit {
+	if got := loop.Decide(Next{Procedure: nodeops.ProcedureRestart, Key: "new"}, now.Add(SettleLimit)); got != StopLimit {
 		t.Errorf("decision %d after %d fixes", got, maxFixes)
 	}
 	for i := range maxStalePlans + 1 {
@@ -73,9 +74,9 @@ func TestOnlyCertainCausesNeedAPerson(t *testing.T) {
 		"with a likely cause":   {beside: etcdops.Cause{Confidence: etcdops.Likely}},
 		"a webhook refuses":     {beside: etcdops.Cause{ID: "write-refused", Confidence: etcdops.Certain}},
 	} {
-		v := etcdops.Verdict{Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause}, Causes: []etcdops.Cause{full, c.beside}}
+		v := etcdops.Verdict{Recommended: etcdops.Recommendation{Procedure: nodeops.ProcedureFixCause}, Causes: []etcdops.Cause{full, c.beside}}
 		if c.starting != "" {
-			v.Members = []etcdops.MemberVerdict{{Node: c.starting, State: etcdops.StateStarting}}
+			v.Members = []etcdops.MemberVerdict{{Node: c.starting, State: nodeops.StateStarting}}
 		}
 		if got := ChooseNext(v, nil).NeedsPerson; got != c.want {
 			t.Errorf("%s: needs a person: %v", name, got)
@@ -84,16 +85,16 @@ func TestOnlyCertainCausesNeedAPerson(t *testing.T) {
 }
 
 func TestUnreachableNodeNeedsAPerson(t *testing.T) {
-	v := etcdops.Verdict{Quorum: etcdops.Quorum{Holds: true}, Members: []etcdops.MemberVerdict{{Node: "m3", State: etcdops.StateUnreachable}}}
+	v := etcdops.Verdict{Quorum: etcdops.Quorum{Holds: true}, Members: []etcdops.MemberVerdict{{Node: "m3", State: nodeops.StateUnreachable}}}
 	if next := ChooseNext(v, nil); next.MayPass || !next.NeedsPerson {
 		t.Errorf("it is waited for: %+v", next)
 	}
 }
 
 func TestExceededQuotaIsNotRepairedYet(t *testing.T) {
-	v := etcdops.Verdict{State: etcdops.ClusterHealthy, Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureDefrag}}
+	v := etcdops.Verdict{State: etcdops.ClusterHealthy, Recommended: etcdops.Recommendation{Procedure: nodeops.ProcedureDefrag}}
 	v.Kubernetes.State = etcdops.KubernetesAbsent
-	if next := ChooseNext(v, []Assessed{{Procedure: etcdops.ProcedureDefrag, Verdict: Allowed}}); !next.IsRunnable() {
+	if next := ChooseNext(v, []Assessed{{Procedure: nodeops.ProcedureDefrag, Verdict: Allowed}}); !next.IsRunnable() {
 		t.Errorf("no defragmentation follows: %+v", next)
 	}
 }

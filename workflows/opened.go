@@ -13,9 +13,9 @@ import (
 // of it, so that nobody else reads the plan's JSON.
 type Opened struct {
 	engine.Plan
-	Request Request
+	Request planning.Request
 	// Before is what the plan rests on.
-	Before Stored
+	Before planning.Stored
 	// Book is the decoded Plan.Runbook. It has no steps unless the plan is manual and no guard stops it.
 	Book runbook.Runbook
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/stepkit"
 	"github.com/novatui/novatui/workflows/verify"
@@ -15,7 +15,7 @@ import (
 
 // replaceMember lists the stages of a rejoin behind the stop. The data go aside before the member is removed: from
 // then on the operator may bring the manifest back at any moment.
-func (pl *planner) replaceMember(op stepkit.Operator, p *draft, helper etcdops.NodeFacts, node string) {
+func (pl *planner) replaceMember(op stepkit.Operator, p *draft, helper nodeops.NodeFacts, node string) {
 	label := pl.In.Label(node)
 	p.Kept(msg.M("openshift.rejoin.kept", "aside", pl.In.AsidePath(node)))
 	p.Stage("aside", msg.M("stage.aside"), pl.data.MoveAside(node), pl.data.MakeDir(node))
@@ -39,7 +39,7 @@ const stageMembers = "members"
 // that a run that was stopped in it, and has switched the guard on, switches it off again.
 func (pl *planner) addMembers(op stepkit.Operator, p *draft, nodes []string, first ...engine.Step) {
 	p.Stage(stageMembers, msg.M("openshift.stage.members"), slices.Concat(
-		[]engine.Step{op.DisableQuorumGuard()}, first, []engine.Step{op.Redeploy(etcdops.PartEtcd), op.AwaitRollout(etcdops.PartEtcd, nodes...)})...)
+		[]engine.Step{op.DisableQuorumGuard()}, first, []engine.Step{op.Redeploy(nodeops.PartEtcd), op.AwaitRollout(nodeops.PartEtcd, nodes...)})...)
 	p.Stage("guard-on", msg.M("step.guard-on.title"), op.EnableQuorumGuard())
 }
 
@@ -58,11 +58,11 @@ func (o Opened) LeftOnOpenShift() []msg.Msg {
 		return nil
 	}
 	switch o.Request.Procedure {
-	case etcdops.ProcedureBackup, etcdops.ProcedureEncrypt, etcdops.ProcedureDecrypt:
+	case nodeops.ProcedureBackup, nodeops.ProcedureEncrypt, nodeops.ProcedureDecrypt:
 		return []msg.Msg{o.Afterwards}
-	case etcdops.ProcedureRestore:
+	case nodeops.ProcedureRestore:
 		left := []msg.Msg{msg.M("openshift.todo.caches"), msg.M("openshift.todo.volumes")}
-		if in.RenewsNodes() && slices.ContainsFunc(in.Facts.Nodes, func(n etcdops.NodeFacts) bool { return n.OpenShift.OVN == etcdops.OVNEachNode }) {
+		if in.RenewsNodes() && slices.ContainsFunc(in.Facts.Nodes, func(n nodeops.NodeFacts) bool { return n.OpenShift.OVN == nodeops.OVNEachNode }) {
 			left = append(left, msg.M("openshift.todo.ovn"))
 		}
 		return left

@@ -3,6 +3,7 @@ package workflows
 import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
@@ -12,11 +13,11 @@ import (
 func notHere(p procedure, f etcdops.Facts) (r guard.Rule, refused bool) {
 	row := f.Platform().Traits()
 	why, refused := row.Theirs[p.name]
-	if how, theirs := row.Theirs[etcdops.ProcedureReaddress]; theirs && planning.Replaces(p.name) && len(movedNodes(f, etcdops.Verdict{})) > 0 {
+	if how, theirs := row.Theirs[nodeops.ProcedureReaddress]; theirs && planning.Replaces(p.name) && len(movedNodes(f, etcdops.Verdict{})) > 0 {
 		why, refused = how, true
 	}
 	if p.operated && !row.Operated {
-		why, refused = msg.M("guard.platform.only-openshift", "backup", p.name == etcdops.ProcedureBackup), true
+		why, refused = msg.M("guard.platform.only-openshift", "backup", p.name == nodeops.ProcedureBackup), true
 	}
 	return refuseOnPlatform(why), refused
 }
@@ -45,7 +46,7 @@ func foundingRules(in *planning.Input, all []string) []guard.Rule {
 	} else {
 		rules = append(rules, guard.RequireEncryptionKeys(in.ChosenCopy))
 	}
-	if script, node := in.SeedScript(); script == etcdops.RestoreScript {
+	if script, node := in.SeedScript(); script == nodeops.RestoreScript {
 		rules = append(rules, guard.RequireNoStrayFiles(node), guard.RequireFirstScriptRun(node))
 	}
 	return rules
@@ -54,7 +55,7 @@ func foundingRules(in *planning.Input, all []string) []guard.Rule {
 // wayWorks says which of the vendor's two ways is taken, where it can be.
 func wayWorks(in *planning.Input, all []string) guard.Rule {
 	script, node := in.SeedScript()
-	undecided := in.Request.Procedure == etcdops.ProcedureRestore && len(in.Snapshots) == 0
+	undecided := in.Request.Procedure == nodeops.ProcedureRestore && len(in.Snapshots) == 0
 	return guard.Rule{ID: "vendor-way", Evaluate: func(f etcdops.Facts, v etcdops.Verdict) guard.Result {
 		for _, n := range query.Nodes(f, all) {
 			if n.Reachable && !n.OpenShift.HasOC {
@@ -65,7 +66,7 @@ func wayWorks(in *planning.Input, all []string) guard.Rule {
 			}
 		}
 		switch n, _ := f.NodeByName(node); {
-		case script == etcdops.RestoreScript && n.OpenShift.NoPodman:
+		case script == nodeops.RestoreScript && n.OpenShift.NoPodman:
 			return guard.Block(msg.M("guard.no-podman", "node", node, "script", script))
 		case undecided:
 			return guard.Pass(msg.M("guard.vendor-way.later"))
@@ -81,7 +82,7 @@ func wayWorks(in *planning.Input, all []string) guard.Rule {
 // notRolledOut: the old data know nothing of a revision that the operator has installed since, nor of its certificates.
 func notRolledOut(in *planning.Input) guard.Rule {
 	return guard.Rule{ID: "not-rolled-out", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
-		for _, n := range query.Nodes(f, in.Undone.BegunOn(StepStop)) {
+		for _, n := range query.Nodes(f, in.Undone.BegunOn(planning.StepStop)) {
 			if n.Reachable && n.Env.SHA256 != in.Node(n.Node).Env.SHA256 && !n.OpenShift.RestorePod {
 				return guard.Block(msg.M("guard.not-rolled-out.block", "node", n.Node))
 			}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -20,10 +21,10 @@ import (
 
 // foundByScript lists the stages in which a script of the vendor's replaces the cluster. It finds everything stopped
 // and the old data renamed, so that it neither waits for ever nor deletes anything.
-func (pl *planner) foundByScript(p *draft, all []string, b etcdops.Snapshot) {
+func (pl *planner) foundByScript(p *draft, all []string, b nodeops.Snapshot) {
 	script, node := pl.In.SeedScript()
 	h, tag, api := pl.Host(node).OpenShift(), pl.In.Request.Tag, pl.In.APIsToStop()
-	if script == etcdops.RestoreScript {
+	if script == nodeops.RestoreScript {
 		fill, err := h.CopyPair(tag, b)
 		p.Stage("pair", msg.M("openshift.stage.pair"), restoreSteps{pl.Builder}.checkPodman(node), pl.snapshot.Verify(b),
 			pl.DoneWhenExists(stepkit.New("pair", node, remote.Change), h.PairDir(tag), pl.On(node, fill, err)))
@@ -31,18 +32,18 @@ func (pl *planner) foundByScript(p *draft, all []string, b etcdops.Snapshot) {
 	p.Stage("api-off", msg.M("stage.api-off"), pl.api.Stop(api)...)
 	p.Stage("stop", msg.M("restore.stage.stop"), stepkit.Each(all, restoreSteps{pl.Builder}.stopOld)...)
 	p.Stage("stopped", msg.M("restore.stage.stopped"), stepkit.Each(all, pl.service.VerifyStopped)...)
-	if script == etcdops.QuorumScript {
+	if script == nodeops.QuorumScript {
 		p.Stage("way-back", msg.M("step.member-copy.title", "node", node), restoreSteps{pl.Builder}.markedCopy(node))
 	}
 	p.Stage("aside", msg.M("stage.aside"), stepkit.Each(all, pl.data.MoveAside)...)
 	dirs := stepkit.Each(all, func(on string) engine.Step {
 		s := pl.data.MakeDir(on)
 		if on == node {
-			s.ID = planning.StepID(StepPlace, on) // a rollback sets aside what comes into it
+			s.ID = planning.StepID(planning.StepPlace, on) // a rollback sets aside what comes into it
 		}
 		return s
 	})
-	if script == etcdops.QuorumScript {
+	if script == nodeops.QuorumScript {
 		place, err := h.PlaceCopy(tag)
 		dirs = append(dirs, pl.DoneWhenExists(stepkit.New("place-copy", node, remote.Change), h.Facts.Data.Actual()+"/member", pl.On(node, place, err)))
 	}
@@ -53,7 +54,7 @@ func (pl *planner) foundByScript(p *draft, all []string, b etcdops.Snapshot) {
 	if !pl.In.ReplacesPlane() { // otherwise they would write with keys that the restored cluster does not know
 		p.Stage("api-on", msg.M("stage.api-on"), pl.api.Start(api)...)
 	}
-	pl.handOver(stepkit.Operator{Builder: pl.Builder, Via: node}, p, all, script == etcdops.RestoreScript)
+	pl.handOver(stepkit.Operator{Builder: pl.Builder, Via: node}, p, all, script == nodeops.RestoreScript)
 }
 
 // checkPodman makes the step that finds a broken podman or a missing image while the cluster is still untouched.
@@ -90,7 +91,7 @@ func (sb restoreSteps) runScript(script, node string, all []string) engine.Step 
 	for _, other := range query.Without(all, []string{node}) {
 		rules = append(rules, guard.RequireStopped(other))
 	}
-	s.ID, s.NeedsCopy, s.Guards, s.Look = planning.StepID(StepStart, node), true, sb.Guards(rules...), query.NodeNames(sb.In.Facts)
+	s.ID, s.NeedsCopy, s.Guards, s.Look = planning.StepID(planning.StepStart, node), true, sb.Guards(rules...), query.NodeNames(sb.In.Facts)
 	return s
 }
 
@@ -103,14 +104,14 @@ func (pl *planner) handOver(op stepkit.Operator, p *draft, all []string, restore
 	}
 	p.Stage("forget", msg.M("openshift.stage.forget"), stepkit.Each(pl.In.Gone(), op.DeleteNode)...)
 	// The members have new ids, for which the operator rolls etcd out in any case. Of a forced rollout the end is known.
-	parts, held := []string{etcdops.PartEtcd}, []string(nil)
+	parts, held := []string{nodeops.PartEtcd}, []string(nil)
 	if pl.In.RenewsNodes() {
 		pl.renewNetwork(op, p, all)
 		parts = etcdops.PlaneParts()
 	}
 	if pl.In.UsesScript() || len(pl.In.Gone()) > 0 {
 		pl.addMembers(op, p, all)
-		parts, held = query.Without(parts, []string{etcdops.PartEtcd}), all
+		parts, held = query.Without(parts, []string{nodeops.PartEtcd}), all
 	} else {
 		p.Stage("guard-on", msg.M("step.guard-on.title"), op.EnableQuorumGuard()) // it may have been off when the data were saved
 	}
@@ -142,9 +143,9 @@ func (pl *planner) renewNetwork(op stepkit.Operator, p *draft, all []string) {
 	var central []string
 	for _, node := range all {
 		switch pl.In.Node(node).OpenShift.OVN {
-		case etcdops.OVNCentral:
+		case nodeops.OVNCentral:
 			central = append(central, node)
-		case etcdops.OVNEachNode:
+		case nodeops.OVNEachNode:
 			p.Stage("ovn-"+node, msg.M("openshift.stage.ovn", "nodes", []string{node}), databases(node), op.RenewPods("ovnkube-node", node, pl.In.Label(node)))
 		}
 	}

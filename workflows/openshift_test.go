@@ -6,61 +6,63 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // shift is an OpenShift of three masters with a backup on the first, which a test spoils.
 type shift struct {
 	f etcdops.Facts
 	v etcdops.Verdict
-	s etcdops.Snapshot
+	s nodeops.Snapshot
 }
 
 type spoil func(*shift)
 
-func (c *shift) each(change func(*etcdops.NodeFacts)) {
+func (c *shift) each(change func(*nodeops.NodeFacts)) {
 	for i := range c.f.Nodes {
 		change(&c.f.Nodes[i])
 	}
 }
 
 // onOpenShift plans for one of 4.18, with its data encrypted.
-func onOpenShift(t *testing.T, r Request, spoils ...spoil) (*shift, engine.Plan) {
+func onOpenShift(t *testing.T, r planning.Request, spoils ...spoil) (*shift, engine.Plan) {
 	t.Helper()
 	c := &shift{s: goodSnapshot("master-1")}
 	c.f, c.v = factsOf(3)
 	c.f.Config.Platform = "auto"
 	c.f.Kubernetes.Operators = etcdops.OperatorFacts{Seen: true, Encryption: etcdops.Encryption{Cipher: "aescbc"}}
 	besideAPI(&c.f)
-	c.each(func(n *etcdops.NodeFacts) {
-		n.Platform, n.Readyz.OK, n.KeyNames = etcdops.PlatformOpenShift, true, []string{"3", "2"}
+	c.each(func(n *nodeops.NodeFacts) {
+		n.Platform, n.Readyz.OK, n.KeyNames = nodeops.PlatformOpenShift, true, []string{"3", "2"}
 		n.Env.Values["ETCD_DATA_DIR"], n.Data.Path = "/var/lib/etcd", "/var/lib/etcd"
-		n.OpenShift = etcdops.OpenShiftFacts{
-			Scripts: []string{etcdops.BackupScript, etcdops.RestoreScript, etcdops.QuorumScript},
-			HasOC:   true, Bumps: true, Images: []string{"etcd@1"}, OVN: etcdops.OVNEachNode,
+		n.OpenShift = nodeops.OpenShiftFacts{
+			Scripts: []string{nodeops.BackupScript, nodeops.RestoreScript, nodeops.QuorumScript},
+			HasOC:   true, Bumps: true, Images: []string{"etcd@1"}, OVN: nodeops.OVNEachNode,
 		}
 	})
 	c.s.Path, c.s.Archive = "/backup/snapshot_2026-11-03_120000.db", false
-	c.s.Pair = etcdops.Pair{
+	c.s.Pair = nodeops.Pair{
 		Archive: "/backup/static_kuberesources_2026-11-03_120000.tar.gz", SHA256: strings.Repeat("c", 64), Whole: true, Images: []string{"etcd@1"}, Key: "2",
 	}
 	for _, change := range spoils {
 		change(c)
 	}
-	c.each(func(n *etcdops.NodeFacts) { n.Readyz.OK = n.Readyz.OK && c.v.Quorum.Holds })
-	if r.Procedure == etcdops.ProcedureRestore {
-		r.Snapshots = []SnapshotRef{{Node: c.s.Node, Path: c.s.Path}}
+	c.each(func(n *nodeops.NodeFacts) { n.Readyz.OK = n.Readyz.OK && c.v.Quorum.Holds })
+	if r.Procedure == nodeops.ProcedureRestore {
+		r.Snapshots = []planning.SnapshotRef{{Node: c.s.Node, Path: c.s.Path}}
 	}
-	return c, mustBuild(t, noSite{found: []etcdops.Snapshot{c.s}}, c.f, c.v, r)
+	return c, mustBuild(t, noSite{found: []nodeops.Snapshot{c.s}}, c.f, c.v, r)
 }
 
 func until417(c *shift) {
-	c.each(func(n *etcdops.NodeFacts) { n.OpenShift.Scripts = n.OpenShift.Scripts[:2] })
+	c.each(func(n *nodeops.NodeFacts) { n.OpenShift.Scripts = n.OpenShift.Scripts[:2] })
 }
 
 func until413(c *shift) {
 	until417(c)
-	c.each(func(n *etcdops.NodeFacts) { n.OpenShift.OVN = etcdops.OVNCentral })
+	c.each(func(n *nodeops.NodeFacts) { n.OpenShift.OVN = nodeops.OVNCentral })
 }
 
 func brokenOn(nodes ...int) spoil {
@@ -76,23 +78,23 @@ func silentOn(i int) spoil { return func(c *shift) { silence(&c.f, &c.v, i) } }
 func oldKey(c *shift) { c.s.Pair.Key = "1" }
 
 func TestGoldenPlansOnOpenShift(t *testing.T) {
-	restore, salvage := Request{Procedure: etcdops.ProcedureRestore}, Request{Procedure: etcdops.ProcedureSalvage}
+	restore, salvage := planning.Request{Procedure: nodeops.ProcedureRestore}, planning.Request{Procedure: nodeops.ProcedureSalvage}
 	for name, c := range map[string]struct {
-		request  Request
+		request  planning.Request
 		spoils   []spoil
 		rollback bool
 	}{
 		"rejoin":        {rejoinOf("master-2"), []spoil{brokenOn(1)}, true},
 		"remove":        {removalOf("master-3"), []spoil{silentOn(2)}, false},
 		"defrag":        {defragRequest(), nil, false},
-		"backup":        {Request{Procedure: etcdops.ProcedureBackup}, nil, false},
-		"backup-forced": {Request{Procedure: etcdops.ProcedureBackup}, []spoil{brokenOn(1, 2)}, false},
-		"decrypt":       {Request{Procedure: etcdops.ProcedureDecrypt}, nil, false},
+		"backup":        {planning.Request{Procedure: nodeops.ProcedureBackup}, nil, false},
+		"backup-forced": {planning.Request{Procedure: nodeops.ProcedureBackup}, []spoil{brokenOn(1, 2)}, false},
+		"decrypt":       {planning.Request{Procedure: nodeops.ProcedureDecrypt}, nil, false},
 		"restore-4.18":  {restore, []spoil{brokenOn(0, 1, 2)}, true},
 		"restore-4.16":  {restore, []spoil{until417, brokenOn(0, 1, 2)}, false},
 		"salvage-4.18":  {salvage, []spoil{brokenOn(1, 2)}, false},
 		"restore-4.12-without-gone-machines": {
-			Request{Procedure: etcdops.ProcedureRestore, Gone: []string{"master-2", "master-3"}}, []spoil{until413, silentOn(1), silentOn(2)}, false,
+			planning.Request{Procedure: nodeops.ProcedureRestore, Gone: []string{"master-2", "master-3"}}, []spoil{until413, silentOn(1), silentOn(2)}, false,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -119,10 +121,10 @@ func TestWayOfARestoreOnOpenShift(t *testing.T) {
 		"4.17, and the key is gone":  {[]spoil{until417, oldKey}, true},
 		"4.17, left half-way":        {[]spoil{until417, func(c *shift) { c.f.Nodes[1].OpenShift.RestorePod = true }}, true},
 		"a disk of its own":          {[]spoil{func(c *shift) { c.f.Nodes[0].Data.MountPoint = true }}, false},
-		"a snapshot alone":           {[]spoil{func(c *shift) { c.s.Pair = etcdops.Pair{} }}, false},
+		"a snapshot alone":           {[]spoil{func(c *shift) { c.s.Pair = nodeops.Pair{} }}, false},
 		"restored once since before": {[]spoil{func(c *shift) { c.f.Nodes[0].Endpoint.Revision += etcdops.DefaultBump }}, false},
 	} {
-		_, p := onOpenShift(t, Request{Procedure: etcdops.ProcedureRestore}, c.spoils...)
+		_, p := onOpenShift(t, planning.Request{Procedure: nodeops.ProcedureRestore}, c.spoils...)
 		if got := strings.Contains(planText(p), "vendor-restore.sh"); got != c.script || len(p.Stages) == 0 {
 			t.Errorf("%s: by the script: %t; blocked by %+v", name, got, p.Blocked())
 		}
@@ -130,16 +132,16 @@ func TestWayOfARestoreOnOpenShift(t *testing.T) {
 }
 
 func TestRefusedOnOpenShift(t *testing.T) {
-	restore, backup := Request{Procedure: etcdops.ProcedureRestore}, Request{Procedure: etcdops.ProcedureBackup}
+	restore, backup := planning.Request{Procedure: nodeops.ProcedureRestore}, planning.Request{Procedure: nodeops.ProcedureBackup}
 	operators := func(c *shift) *etcdops.OperatorFacts { return &c.f.Kubernetes.Operators }
 	for name, c := range map[string]struct {
-		request Request
+		request planning.Request
 		spoil   spoil
 		guard   string
 		final   bool
 	}{
 		"two pairs":        {restore, func(c *shift) { c.s.Pair.Snapshots = []string{"/a", "/b"} }, "one-pair", true},
-		"no archive":       {restore, func(c *shift) { c.s.Pair = etcdops.Pair{Archive: "/a"} }, "one-pair", false},
+		"no archive":       {restore, func(c *shift) { c.s.Pair = nodeops.Pair{Archive: "/a"} }, "one-pair", false},
 		"planted archive":  {restore, func(c *shift) { c.s.Pair.Doubt = true }, "one-pair", false},
 		"another z-stream": {restore, func(c *shift) { c.s.Pair.Images = []string{"etcd@0"} }, "same-release", false},
 		"lost+found":       {restore, func(c *shift) { c.f.Nodes[0].OpenShift.Strays = []string{"lost+found"} }, "only-etcd", false},
@@ -148,7 +150,7 @@ func TestRefusedOnOpenShift(t *testing.T) {
 		"no oc":            {restore, func(c *shift) { c.f.Nodes[0].OpenShift.HasOC = false }, "vendor-way", true},
 		"guard left off":   {rejoinOf("master-2"), func(c *shift) { operators(c).GuardOff = true }, "quorum-guard", false},
 		"a rollout":        {rejoinOf("master-2"), func(c *shift) { operators(c).Progressing = []string{"etcd"} }, "operators-calm", false},
-		"no API":           {rejoinOf("master-2"), func(c *shift) { c.each(func(n *etcdops.NodeFacts) { n.Readyz.OK = false }) }, "operators-listen", true},
+		"no API":           {rejoinOf("master-2"), func(c *shift) { c.each(func(n *nodeops.NodeFacts) { n.Readyz.OK = false }) }, "operators-listen", true},
 		"a restore pod":    {restartOf("master-2"), func(c *shift) { c.f.Nodes[1].OpenShift.RestorePod = true }, "own-manifest", true},
 		"half encrypted":   {backup, func(c *shift) { operators(c).Encryption.Pending = []string{"kubeapiserver"} }, "encryption-settled", false},
 		"not OpenShift":    {backup, func(c *shift) { inPods(&c.f) }, "platform", true},
@@ -162,7 +164,7 @@ func TestRefusedOnOpenShift(t *testing.T) {
 			t.Errorf("%s: blocked for good by %v, and by %v", name, final, typed)
 		}
 	}
-	for _, r := range []Request{renewOf("master-2"), joinOf("master-2"), readdressOf("master-2"), {Procedure: etcdops.ProcedurePractice}} {
+	for _, r := range []planning.Request{renewOf("master-2"), joinOf("master-2"), readdressOf("master-2"), {Procedure: nodeops.ProcedurePractice}} {
 		_, p := onOpenShift(t, r)
 		if b := p.Blocked(); len(b) != 1 || b[0].Reason.ID != "openshift.theirs."+string(r.Procedure) || len(p.Stages) > 0 {
 			t.Errorf("%s: %+v", r.Procedure, b)

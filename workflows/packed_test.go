@@ -6,9 +6,10 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
 )
 
@@ -33,7 +34,7 @@ func TestPackedSnapshots(t *testing.T) {
 		loseAll(&f, &v)
 		s := goodSnapshot("master-1")
 		s.Packing = c.packing
-		plan := mustBuild(t, noSite{found: []etcdops.Snapshot{s}, cannot: c.cannot}, f, v, restoreFrom("master-1"))
+		plan := mustBuild(t, noSite{found: []nodeops.Snapshot{s}, cannot: c.cannot}, f, v, restoreFrom("master-1"))
 		if c.blocked != "" {
 			i := slices.IndexFunc(plan.Guards, func(g engine.Finding) bool { return g.ID == "tools" && g.Result == engine.Block })
 			if i < 0 || !strings.Contains(msg.New("en").S(plan.Guards[i].Reason), c.blocked) || len(plan.Stages) > 0 {
@@ -62,9 +63,9 @@ func TestRestoreFromAMembersOwnDatabase(t *testing.T) {
 	f, v := factsOf(3)
 	loseAll(&f, &v)
 	s := goodSnapshot("master-1")
-	s.Path, s.Archive, s.Hash, s.CopiedDB = f.Nodes[0].Data.Path+"/member/snap/db", false, etcdops.HashMissing, true
-	r := Request{Procedure: etcdops.ProcedureRestore, Snapshots: []SnapshotRef{{Node: "master-1", Path: s.Path}}}
-	plan := mustBuild(t, noSite{found: []etcdops.Snapshot{s}}, f, v, r)
+	s.Path, s.Archive, s.Hash, s.CopiedDB = f.Nodes[0].Data.Path+"/member/snap/db", false, nodeops.HashMissing, true
+	r := planning.Request{Procedure: nodeops.ProcedureRestore, Snapshots: []planning.SnapshotRef{{Node: "master-1", Path: s.Path}}}
+	plan := mustBuild(t, noSite{found: []nodeops.Snapshot{s}}, f, v, r)
 	if final, typed := blocks(plan); len(final)+len(typed) > 0 {
 		t.Fatalf("blocked by %v %v", final, typed)
 	}
@@ -76,7 +77,7 @@ func TestRestoreFromAMembersOwnDatabase(t *testing.T) {
 		t.Errorf("stages %v, want %v", stages, want)
 	}
 	s.SHA256, s.ContentSHA256 = strings.Repeat("c", 64), strings.Repeat("c", 64)
-	if now := mustBuild(t, noSite{found: []etcdops.Snapshot{s}}, f, v, r); now.Hash != plan.Hash {
+	if now := mustBuild(t, noSite{found: []nodeops.Snapshot{s}}, f, v, r); now.Hash != plan.Hash {
 		t.Error("the plan is another one after etcd was started again")
 	}
 	if again, err := Rebuild(noSite{}, plan); err != nil || again.Hash != plan.Hash {

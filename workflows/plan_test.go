@@ -11,14 +11,16 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // noSite is for plans that ask nothing while they are made.
 type noSite struct {
 	Site
-	found []etcdops.Snapshot
+	found []nodeops.Snapshot
 	// cannot is the node on which novatui's own program does not run.
 	cannot string
 }
@@ -28,7 +30,7 @@ func (s noSite) Equip(_ context.Context, f etcdops.Facts) etcdops.Facts {
 	for i := range f.Nodes {
 		own := &f.Nodes[i].Versions.Own
 		if own.Path = "/var/lib/novatui/bin/etcdutl"; f.Nodes[i].Node == s.cannot {
-			*own = etcdops.OwnTool{Why: msg.M("program.noexec", "path", "/var/lib")}
+			*own = nodeops.OwnTool{Why: msg.M("program.noexec", "path", "/var/lib")}
 		}
 	}
 	return f
@@ -50,26 +52,26 @@ func (noSite) FindCopies(_ context.Context, f etcdops.Facts, _ bool) (etcdops.Fa
 	return f, nil
 }
 
-func (s noSite) Inspect(_ context.Context, _ etcdops.Facts, node, path string, _ []etcdops.Snapshot) (etcdops.Snapshot, error) {
+func (s noSite) Inspect(_ context.Context, _ etcdops.Facts, node, path string, _ []nodeops.Snapshot) (nodeops.Snapshot, error) {
 	for _, i := range s.found {
 		if i.Node == node && i.Path == path {
 			return i, nil
 		}
 	}
-	return etcdops.Snapshot{}, errors.New("no such file")
+	return nodeops.Snapshot{}, errors.New("no such file")
 }
 
 const archive = "/tmp/etcd_snapshot_nova-v6.0.1_k8s-v1.27.11_2026-11-03_120000.db.tar.gz"
 
-func goodSnapshot(node string) etcdops.Snapshot {
-	return etcdops.Snapshot{
+func goodSnapshot(node string) nodeops.Snapshot {
+	return nodeops.Snapshot{
 		Node: node, Path: archive, Archive: true, SizeBytes: 1 << 20, SHA256: strings.Repeat("a", 64),
-		ContentBytes: 20 << 20, ContentSHA256: strings.Repeat("b", 64), Hash: etcdops.HashOK, Revision: 900, TotalKeys: 800, Version: "3.7.0",
+		ContentBytes: 20 << 20, ContentSHA256: strings.Repeat("b", 64), Hash: nodeops.HashOK, Revision: 900, TotalKeys: 800, Version: "3.7.0",
 		PeerURLs: []string{"https://10.0.0.7:2380", "https://10.0.0.2:2380"},
 	}
 }
 
-func mustBuild(t *testing.T, site Site, f etcdops.Facts, v etcdops.Verdict, r Request) engine.Plan {
+func mustBuild(t *testing.T, site Site, f etcdops.Facts, v etcdops.Verdict, r planning.Request) engine.Plan {
 	t.Helper()
 	r.Tag = "20261103-140314"
 	p, err := Build(context.Background(), site, f, v, r)
@@ -80,9 +82,9 @@ func mustBuild(t *testing.T, site Site, f etcdops.Facts, v etcdops.Verdict, r Re
 }
 
 // cutOff makes it look as if the answer of a node had ended before it told of the log.
-func cutOff(n *etcdops.NodeFacts) {
+func cutOff(n *nodeops.NodeFacts) {
 	n.Error = "probing the node: the answer is cut off"
-	n.WAL = etcdops.DirFacts{Error: "the probe was cut off before it had looked"}
+	n.WAL = nodeops.DirFacts{Error: "the probe was cut off before it had looked"}
 }
 
 func blocks(p engine.Plan) (final, typed []string) {
@@ -145,13 +147,13 @@ func TestRejoinRenamesASeparateWALDirectory(t *testing.T) {
 	n := &f.Nodes[1]
 	n.WAL = n.Data
 	n.WAL.Path, n.WAL.Real, n.Env.Values["ETCD_WAL_DIR"] = "/wal/etcd", "/wal/etcd", "/wal/etcd"
-	p := mustBuild(t, noSite{}, f, v, Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{n.Node}})
+	p := mustBuild(t, noSite{}, f, v, planning.Request{Procedure: nodeops.ProcedureRejoin, Nodes: []string{n.Node}})
 	_, step := p.Step("aside/" + n.Node)
 	if step == nil {
 		t.Fatalf("got the stages %+v, want one that renames the data", p.Stages)
 	}
-	for _, dir := range []etcdops.DirFacts{n.Data, n.WAL} {
-		aside := etcdops.AsidePath(dir, "20261103-140314")
+	for _, dir := range []nodeops.DirFacts{n.Data, n.WAL} {
+		aside := nodeops.AsidePath(dir, "20261103-140314")
 		if !slices.ContainsFunc(step.Commands, func(c engine.NodeCommand) bool { return strings.Contains(c.Command.Line(), aside) }) {
 			t.Errorf("got the commands %+v, want one that renames %s to %s", step.Commands, dir.Path, aside)
 		}
@@ -165,7 +167,7 @@ func TestRejoinOfABrokenMember(t *testing.T) {
 	f.Nodes[1].Service.Args = []string{
 		"/bin/bash", "-c", `"GOMAXPROCS=$(nproc)`, "/usr/bin/etcd", `--name="${ETCD_NAME}"`, "--data-dir=/var/lib/etcd/data/", "--wal-dir=$SOMEWHERE",
 	}
-	p := mustBuild(t, noSite{}, f, v, Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}})
+	p := mustBuild(t, noSite{}, f, v, planning.Request{Procedure: nodeops.ProcedureRejoin, Nodes: []string{"master-2"}})
 	if final, typed := blocks(p); len(final)+len(typed) > 0 {
 		t.Fatalf("blocked by %v %v", final, typed)
 	}
@@ -203,16 +205,16 @@ func TestRejoinClearsTheAlarmOfTheOldMember(t *testing.T) {
 	}
 }
 
-func rejoinOf(node string) Request {
-	return Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{node}}
+func rejoinOf(node string) planning.Request {
+	return planning.Request{Procedure: nodeops.ProcedureRejoin, Nodes: []string{node}}
 }
 
-func restartOf(nodes ...string) Request {
-	return Request{Procedure: etcdops.ProcedureRestart, Nodes: nodes}
+func restartOf(nodes ...string) planning.Request {
+	return planning.Request{Procedure: nodeops.ProcedureRestart, Nodes: nodes}
 }
 
-func restoreFrom(node string) Request {
-	return Request{Procedure: etcdops.ProcedureRestore, Snapshots: []SnapshotRef{{Node: node, Path: archive}}}
+func restoreFrom(node string) planning.Request {
+	return planning.Request{Procedure: nodeops.ProcedureRestore, Snapshots: []planning.SnapshotRef{{Node: node, Path: archive}}}
 }
 
 func loseAll(f *etcdops.Facts, v *etcdops.Verdict) {
@@ -223,24 +225,24 @@ func loseAll(f *etcdops.Facts, v *etcdops.Verdict) {
 
 func TestBadSnapshotsAreBlocked(t *testing.T) {
 	for name, c := range map[string]struct {
-		spoil        func(*etcdops.Snapshot)
+		spoil        func(*nodeops.Snapshot)
 		final, typed string
 	}{
-		"bit-flipped":       {func(i *etcdops.Snapshot) { i.Hash = etcdops.HashBad }, "snapshot-sound", ""},
-		"truncated":         {func(i *etcdops.Snapshot) { i.Hash = etcdops.HashMissing }, "snapshot-sound", ""},
-		"a copied database": {func(i *etcdops.Snapshot) { i.Hash, i.CopiedDB = etcdops.HashMissing, true }, "", "snapshot-sound"},
-		"without keys":      {func(i *etcdops.Snapshot) { i.TotalKeys = 0 }, "snapshot-sound", ""},
-		"unreadable":        {func(i *etcdops.Snapshot) { i.Error = "not a database" }, "snapshot-sound", ""},
-		"another cluster's": {func(i *etcdops.Snapshot) { i.PeerURLs = []string{"https://10.0.1.2:2380"} }, "", "snapshot-ours"},
-		"of a newer etcd":   {func(i *etcdops.Snapshot) { i.Version = "3.8.0" }, "", "snapshot-fits"},
-		"planted by a user": {func(i *etcdops.Snapshot) { i.Doubt = etcdops.SnapshotDoubt{Reason: "mode"} }, "", "snapshot-trusted"},
+		"bit-flipped":       {func(i *nodeops.Snapshot) { i.Hash = nodeops.HashBad }, "snapshot-sound", ""},
+		"truncated":         {func(i *nodeops.Snapshot) { i.Hash = nodeops.HashMissing }, "snapshot-sound", ""},
+		"a copied database": {func(i *nodeops.Snapshot) { i.Hash, i.CopiedDB = nodeops.HashMissing, true }, "", "snapshot-sound"},
+		"without keys":      {func(i *nodeops.Snapshot) { i.TotalKeys = 0 }, "snapshot-sound", ""},
+		"unreadable":        {func(i *nodeops.Snapshot) { i.Error = "not a database" }, "snapshot-sound", ""},
+		"another cluster's": {func(i *nodeops.Snapshot) { i.PeerURLs = []string{"https://10.0.1.2:2380"} }, "", "snapshot-ours"},
+		"of a newer etcd":   {func(i *nodeops.Snapshot) { i.Version = "3.8.0" }, "", "snapshot-fits"},
+		"planted by a user": {func(i *nodeops.Snapshot) { i.Doubt = nodeops.SnapshotDoubt{Reason: "mode"} }, "", "snapshot-trusted"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f, v := factsOf(3)
 			loseAll(&f, &v)
 			bad := goodSnapshot("master-1")
 			c.spoil(&bad)
-			p := mustBuild(t, noSite{found: []etcdops.Snapshot{bad}}, f, v, restoreFrom("master-1"))
+			p := mustBuild(t, noSite{found: []nodeops.Snapshot{bad}}, f, v, restoreFrom("master-1"))
 			final, typed := blocks(p)
 			if c.final != "" && !slices.Contains(final, c.final) || c.typed != "" && !slices.Contains(typed, c.typed) {
 				t.Errorf("blocks are %v and %v", final, typed)
@@ -253,20 +255,20 @@ func TestThreeDifferentSnapshotsAreBlocked(t *testing.T) {
 	f, v := factsOf(3)
 	loseAll(&f, &v)
 	site := noSite{}
-	r := Request{Procedure: etcdops.ProcedureRestore}
+	r := planning.Request{Procedure: nodeops.ProcedureRestore}
 	for i, n := range f.Nodes {
 		s := goodSnapshot(n.Node)
 		s.ContentSHA256 = strings.Repeat(string(rune('b'+i)), 64)
 		site.found = append(site.found, s)
-		f.Nodes[i].Snapshots = []etcdops.Snapshot{{Node: n.Node, Path: archive}}
-		r.Snapshots = append(r.Snapshots, SnapshotRef{Node: n.Node, Path: archive})
+		f.Nodes[i].Snapshots = []nodeops.Snapshot{{Node: n.Node, Path: archive}}
+		r.Snapshots = append(r.Snapshots, planning.SnapshotRef{Node: n.Node, Path: archive})
 	}
 	p := mustBuild(t, site, f, v, r)
 	if final, _ := blocks(p); !slices.Contains(final, "snapshot-same") {
 		t.Errorf("three named snapshots: blocks are %v", final)
 	}
 	// The same path on all nodes, not said which one is meant.
-	r.Snapshots = []SnapshotRef{{Path: archive}}
+	r.Snapshots = []planning.SnapshotRef{{Path: archive}}
 	p = mustBuild(t, site, f, v, r)
 	if final, _ := blocks(p); !slices.Contains(final, "snapshot-same") {
 		t.Errorf("one path, three contents: blocks are %v", final)
@@ -281,7 +283,7 @@ func TestAMaskIsNoReasonToKeepBadData(t *testing.T) {
 	down(&f, &v, 1, brokenDB)
 	down(&f, &v, 2, brokenDB)
 	v.Causes = append(v.Causes, etcdops.Cause{ID: "stopped-by-supervisor", Node: "master-2", Confidence: etcdops.Certain, Outside: true})
-	r := Request{Procedure: etcdops.ProcedureSalvage}
+	r := planning.Request{Procedure: nodeops.ProcedureSalvage}
 	if final, typed := blocks(mustBuild(t, noSite{}, f, v, r)); len(final)+len(typed) > 0 {
 		t.Errorf("blocked by %v %v", final, typed)
 	}
@@ -332,10 +334,10 @@ func TestPlanOutlivesACrash(t *testing.T) {
 	for since, same := range map[int64]bool{20: true, 3600: false} {
 		f, v := factsOf(3)
 		f.Nodes[1].Service.Restarts, f.Nodes[1].Service.SinceSeconds = 3, since
-		up := identity(Stored{Facts: f, Verdict: v})
+		up := identity(planning.Stored{Facts: f, Verdict: v})
 		down(&f, &v, 1, etcdops.Cause{})
-		f.Nodes[1].Service.State = etcdops.ServiceRetrying
-		if got := identity(Stored{Facts: f, Verdict: v}) == up; got != same {
+		f.Nodes[1].Service.State = nodeops.ServiceRetrying
+		if got := identity(planning.Stored{Facts: f, Verdict: v}) == up; got != same {
 			t.Errorf("after %d seconds: the same cluster %t", since, got)
 		}
 	}
@@ -359,13 +361,13 @@ func TestEveryStepOfEveryProcedure(t *testing.T) {
 		"restore": func() engine.Plan {
 			f, v := factsOf(3)
 			loseAll(&f, &v)
-			return mustBuild(t, noSite{found: []etcdops.Snapshot{goodSnapshot("master-1")}}, f, v, restoreFrom("master-1"))
+			return mustBuild(t, noSite{found: []nodeops.Snapshot{goodSnapshot("master-1")}}, f, v, restoreFrom("master-1"))
 		},
 		"salvage": func() engine.Plan {
 			f, v := factsOf(3)
 			down(&f, &v, 1, brokenDB)
 			down(&f, &v, 2, brokenDB)
-			return mustBuild(t, noSite{}, f, v, Request{Procedure: etcdops.ProcedureSalvage})
+			return mustBuild(t, noSite{}, f, v, planning.Request{Procedure: nodeops.ProcedureSalvage})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -395,24 +397,24 @@ func TestRunbooksAreTheirPlans(t *testing.T) {
 	silent := func(f *etcdops.Facts, v *etcdops.Verdict) { lost(f, v); down(f, v, 0, etcdops.Cause{}) }
 	for _, c := range []struct {
 		spoil func(*etcdops.Facts, *etcdops.Verdict)
-		p     etcdops.Procedure
+		p     nodeops.Procedure
 	}{
-		{oneDown, etcdops.ProcedureRestart}, {oneDown, etcdops.ProcedureRejoin}, {lost, etcdops.ProcedureRestart},
-		{lost, etcdops.ProcedureSalvage}, {silent, etcdops.ProcedureSalvage}, {silent, etcdops.ProcedureRestore},
+		{oneDown, nodeops.ProcedureRestart}, {oneDown, nodeops.ProcedureRejoin}, {lost, nodeops.ProcedureRestart},
+		{lost, nodeops.ProcedureSalvage}, {silent, nodeops.ProcedureSalvage}, {silent, nodeops.ProcedureRestore},
 	} {
 		f, v := factsOf(3)
 		c.spoil(&f, &v)
 		list := Assess(f, v)
 		a := list[slices.IndexFunc(list, func(a Assessed) bool { return a.Procedure == c.p })]
-		r := Request{Procedure: c.p}
+		r := planning.Request{Procedure: c.p}
 		switch c.p {
-		case etcdops.ProcedureRestart, etcdops.ProcedureRejoin:
+		case nodeops.ProcedureRestart, nodeops.ProcedureRejoin:
 			r.Nodes = a.Nodes
-		case etcdops.ProcedureRestore:
+		case nodeops.ProcedureRestore:
 			r = restoreFrom("master-1")
 		default:
 		}
-		p := mustBuild(t, noSite{found: []etcdops.Snapshot{goodSnapshot("master-1")}}, f, v, r)
+		p := mustBuild(t, noSite{found: []nodeops.Snapshot{goodSnapshot("master-1")}}, f, v, r)
 		pr := msg.New("en")
 		var want, got []string
 		for _, s := range p.Stages {

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/live"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/stepkit"
@@ -33,7 +33,7 @@ type planner struct {
 }
 
 // newPlanner returns the planner of a request. site may be nil for a plan that is never run.
-func newPlanner(site Site, s Stored, r Request) *planner {
+func newPlanner(site Site, s planning.Stored, r planning.Request) *planner {
 	b := &stepkit.Builder{In: planning.NewInput(s, r), Live: live.NewView(site, s.Facts, s.Verdict)}
 	return &planner{
 		Builder: b, service: stepkit.Service{Builder: b}, data: stepkit.Data{Builder: b}, config: stepkit.Config{Builder: b},
@@ -49,7 +49,7 @@ func (pl *planner) operatorVia(helper string) stepkit.Operator {
 
 // stripJournals leaves out what is large and decides nothing when a plan is built
 // again: journals, evidence texts.
-func stripJournals(s Stored) Stored {
+func stripJournals(s planning.Stored) planning.Stored {
 	s.Facts.Nodes = slices.Clone(s.Facts.Nodes)
 	for i := range s.Facts.Nodes {
 		s.Facts.Nodes[i].Journal = nil
@@ -63,10 +63,10 @@ func stripJournals(s Stored) Stored {
 // changed is refused. States that flap by themselves (a unit between two
 // restarts, a member on a full disk, which ends and is started again) are left out.
 // The others say whether there is a quorum.
-func identity(s Stored) string {
+func identity(s planning.Stored) string {
 	h := sha256.New()
 	members := slices.Clone(s.Facts.Members)
-	slices.SortFunc(members, func(a, b etcdops.Member) int { return strings.Compare(a.ID, b.ID) })
+	slices.SortFunc(members, func(a, b nodeops.Member) int { return strings.Compare(a.ID, b.ID) })
 	for _, m := range members {
 		fmt.Fprintf(h, "member %s %q %q %t\n", m.ID, m.Name, m.PeerURLs, m.Learner)
 	}
@@ -96,7 +96,7 @@ func identity(s Stored) string {
 
 // restless reports whether etcd ended by itself and has not run for long since: it may be healthy in one
 // moment and down in the next one.
-func restless(s etcdops.ServiceFacts) bool {
+func restless(s nodeops.ServiceFacts) bool {
 	const calm = 5 * 60 // seconds
 	return s.FailsAgainAndAgain() || s.Restarts > 0 && s.SinceSeconds >= 0 && s.SinceSeconds < calm
 }

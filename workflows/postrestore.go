@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
@@ -16,13 +17,13 @@ import (
 // postRestore does what Kubernetes' guide to restoring etcd leaves to the operator: it restarts the components that may
 // rely on stale data. It then deletes the Node objects that were asked for, and tries what a user would. It is a
 // procedure of its own because etcd is repaired without it, and because it writes to the cluster.
-func postRestore(pl *planner, r Request) (engine.Plan, error) {
+func postRestore(pl *planner, r planning.Request) (engine.Plan, error) {
 	f := pl.In.Facts
 	if i := slices.IndexFunc(r.DeleteNodes, func(name string) bool { return !isKubeNodeName(name) }); i >= 0 {
 		return engine.Plan{}, badRequest(msg.M("request.delete-node", "name", r.DeleteNodes[i]))
 	}
 	p := newPlan(pl, r, msg.M("postrestore.title"))
-	p.Estimate(Estimate(etcdops.ProcedurePostRestore, 1))
+	p.Estimate(Estimate(nodeops.ProcedurePostRestore, 1))
 	p.Kept(msg.M("postrestore.kept"))
 	p.Guards(postRestoreGuards(pl.In, nil)...)
 	steps := postRestoreSteps{Builder: pl.Builder, Via: chooseKubectlNode(f)}
@@ -97,12 +98,12 @@ type FollowUp struct {
 // the backup where a postrestore cannot run.
 func (o Opened) FollowUp(f etcdops.Facts, v etcdops.Verdict) FollowUp {
 	procedure := o.Request.Procedure
-	restored := procedure == etcdops.ProcedureRestore || procedure == etcdops.ProcedureSalvage || procedure == etcdops.ProcedureRebuild
+	restored := procedure == nodeops.ProcedureRestore || procedure == nodeops.ProcedureSalvage || procedure == nodeops.ProcedureRebuild
 	var left FollowUp
 	if restored {
 		left.NeedsBackup, left.LastBackup = true, FindLastBackup(append(v.PotentialLoss.ListSnapshots(f), o.Before.Facts.Snapshots()...))
 	}
-	if !restored && procedure != etcdops.ProcedurePostRestore || !canPostRestore(f, v) {
+	if !restored && procedure != nodeops.ProcedurePostRestore || !canPostRestore(f, v) {
 		return left
 	}
 	kubelets := findKubelets(f)
@@ -116,7 +117,7 @@ func (o Opened) FollowUp(f etcdops.Facts, v etcdops.Verdict) FollowUp {
 	before := o.Before.Facts
 	for _, n := range query.Nodes(f, kubelets) {
 		_, was := query.KubeName(before, n)
-		if name, is := query.KubeName(f, n); is && !was && len(before.Kubernetes.Nodes) > 0 && n.APIServer == etcdops.APIServerPod {
+		if name, is := query.KubeName(f, n); is && !was && len(before.Kubernetes.Nodes) > 0 && n.APIServer == nodeops.APIServerPod {
 			left.Unmarked = append(left.Unmarked, name)
 		}
 	}
@@ -131,7 +132,7 @@ func (o Opened) SavedNodes(state engine.State) []SavedNode {
 	var saved []SavedNode
 	for _, stage := range o.Stages {
 		for _, step := range stage.Steps {
-			if kind, name := About(step.ID); kind == stepSaveNode && state.Step(step.ID).Status.Finished() {
+			if kind, name := planning.About(step.ID); kind == stepSaveNode && state.Step(step.ID).Status.Finished() {
 				saved = append(saved, SavedNode{Name: name, Node: step.Node, Path: locateSavedNode(o.input(), step.Node, name)})
 			}
 		}

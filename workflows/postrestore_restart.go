@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -62,7 +63,7 @@ func findOldComponents(f etcdops.Facts, node string) []string {
 	plane, _ := f.ControlPlane.Node(node)
 	n := query.Node(f, node)
 	etcdAge := time.Duration(n.Service.SinceSeconds) * time.Second
-	return slices.DeleteFunc(append([]string{etcdops.APIServerName}, etcdops.Watchers()...), func(name string) bool {
+	return slices.DeleteFunc(append([]string{nodeops.APIServerName}, nodeops.Watchers()...), func(name string) bool {
 		return !n.Data.Exists || !slices.ContainsFunc(plane.Components, func(c controlplane.Component) bool {
 			return c.Name == name && c.Running && !c.Younger(etcdAge+together)
 		})

@@ -7,6 +7,8 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // afterRestore makes a kubeadm cluster whose etcd started a minute ago. master-2's scheduler is older, master-3's
@@ -33,24 +35,24 @@ func afterRestore(f *etcdops.Facts, _ *etcdops.Verdict) {
 func TestFollowUp(t *testing.T) {
 	workers, stale := []string{"worker-live", "master-3"}, []string{"worker-lost"}
 	for name, c := range map[string]struct {
-		procedure etcdops.Procedure
+		procedure nodeops.Procedure
 		change    func(before, after *etcdops.Facts)
 		want      FollowUp
 	}{
-		"restore": {etcdops.ProcedureRestore, func(_, _ *etcdops.Facts) {}, FollowUp{
+		"restore": {nodeops.ProcedureRestore, func(_, _ *etcdops.Facts) {}, FollowUp{
 			NeedsBackup: true,
 			Offered:     true, ControlPlanes: []string{"master-2"}, Kubelets: []string{"master-1", "master-2"}, Workers: workers, Stale: stale,
 		}},
-		"restore without a kubeconfig": {etcdops.ProcedureRestore, func(_, after *etcdops.Facts) { after.ControlPlane = controlplane.Facts{} }, FollowUp{NeedsBackup: true}},
-		"rejoin":                       {etcdops.ProcedureRejoin, func(_, _ *etcdops.Facts) {}, FollowUp{}},
+		"restore without a kubeconfig": {nodeops.ProcedureRestore, func(_, after *etcdops.Facts) { after.ControlPlane = controlplane.Facts{} }, FollowUp{NeedsBackup: true}},
+		"rejoin":                       {nodeops.ProcedureRejoin, func(_, _ *etcdops.Facts) {}, FollowUp{}},
 		"postrestore that registered a node": {
-			etcdops.ProcedurePostRestore, func(before, _ *etcdops.Facts) { before.Kubernetes.Nodes = before.Kubernetes.Nodes[:3] },
+			nodeops.ProcedurePostRestore, func(before, _ *etcdops.Facts) { before.Kubernetes.Nodes = before.Kubernetes.Nodes[:3] },
 			FollowUp{Workers: workers, Stale: stale, Unmarked: []string{"master-2"}},
 		},
 	} {
 		f, v := factsOf(3)
 		afterRestore(&f, &v)
-		o := Opened{Request: Request{Procedure: c.procedure}, Before: Stored{Facts: f}}
+		o := Opened{Request: planning.Request{Procedure: c.procedure}, Before: planning.Stored{Facts: f}}
 		c.change(&o.Before.Facts, &f)
 		if got := o.FollowUp(f, v); !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)

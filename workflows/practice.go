@@ -3,6 +3,7 @@ package workflows
 import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
@@ -12,11 +13,11 @@ import (
 // practice prepares a cluster for a drill: it goes on with a copy of its data, and what it had lies aside, whole.
 // Whatever is broken and repaired there afterwards, a rollback of this run leads back to what was. A salvage of a
 // healthy cluster does just that.
-func practice(pl *planner, r Request) (engine.Plan, error) {
+func practice(pl *planner, r planning.Request) (engine.Plan, error) {
 	all := planning.SeedNodes(pl.In.Facts, nil)
 	source, serves := pl.In.ChooseHelper()
 	p := newPlan(pl, r, msg.M("practice.title", "cluster", pl.In.Facts.Config.Cluster))
-	p.Estimate(Estimate(etcdops.ProcedurePractice, 1))
+	p.Estimate(Estimate(nodeops.ProcedurePractice, 1))
 	p.Kept(msg.M("practice.kept", "aside", pl.In.AsideSuffix()))
 	p.Guards(guard.RequireStaging(all), guard.RequireAllHealthy(), guard.RequireEqualData())
 	p.Guards(restoreGuards(pl.In, all, ofNode(source.Node))...)

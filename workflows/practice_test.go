@@ -4,7 +4,9 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // TestPracticeIsRefused: a drill on machines needs leave in the cluster file and on each of them, a cluster at which
@@ -34,7 +36,7 @@ func TestPracticeIsRefused(t *testing.T) {
 			f.Nodes[i].Host.Staging = true
 		}
 		c.spoil(&f, &v)
-		p := mustBuild(t, noSite{}, f, v, Request{Procedure: etcdops.ProcedurePractice})
+		p := mustBuild(t, noSite{}, f, v, planning.Request{Procedure: nodeops.ProcedurePractice})
 		found := c.guard == ""
 		for _, g := range p.Guards {
 			if g.Result != engine.Block {

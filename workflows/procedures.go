@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/fixcause"
 	"github.com/novatui/novatui/workflows/guard"
@@ -27,7 +28,7 @@ const (
 // procedure is what the rest of the program has to know of one way to act. The procedures
 // themselves are in files of their own.
 type procedure struct {
-	name  etcdops.Procedure
+	name  nodeops.Procedure
 	scope Scope
 	// operated: it is for OpenShift alone, and repairs nothing.
 	operated bool
@@ -35,7 +36,7 @@ type procedure struct {
 	waits time.Duration
 	// gone: it can do without machines that are gone for good (Request.Gone).
 	gone  bool
-	build func(*planner, Request) (engine.Plan, error)
+	build func(*planner, planning.Request) (engine.Plan, error)
 	// takes is how long it takes on n nodes as a rule, with a small database. perGB is added for each gigabyte, and inPods
 	// where it waits for kubelets (docs/dev/benchmarks.md).
 	takes         func(n int) time.Duration
@@ -65,46 +66,46 @@ type again struct {
 func procedures() []procedure {
 	return slices.Concat([]procedure{
 		{
-			name: etcdops.ProcedureFixCause, scope: SomeNodes, build: fixCause, takes: estimateFix,
+			name: nodeops.ProcedureFixCause, scope: SomeNodes, build: fixCause, takes: estimateFix,
 			offered: listFixable, guards: fixcause.ListGuards, sideEffects: []declaration{declareActions},
 		},
 		{
-			name: etcdops.ProcedureRenew, scope: SomeNodes, build: renew, takes: renewTakes,
+			name: nodeops.ProcedureRenew, scope: SomeNodes, build: renew, takes: renewTakes,
 			offered: renewable, guards: renewGuards,
 			again: again{needless: renewNeedless, right: authoritiesValid},
 		},
 		{
-			name: etcdops.ProcedureRestart, scope: SomeNodes, build: restart,
+			name: nodeops.ProcedureRestart, scope: SomeNodes, build: restart,
 			takes:   func(n int) time.Duration { return time.Duration(5+5*n) * time.Second },
-			offered: repairable(etcdops.ProcedureRestart), guards: restartGuards, sideEffects: []declaration{declareMovedManifest},
-			again: again{needless: noneBegun(StepRestart), right: restartRight},
+			offered: repairable(nodeops.ProcedureRestart), guards: restartGuards, sideEffects: []declaration{declareMovedManifest},
+			again: again{needless: noneBegun(planning.StepRestart), right: restartRight},
 		},
 		{
-			name: etcdops.ProcedureDefrag, build: defrag, takes: defragTakes, perGB: copyingPerGB, waits: 3 * stepkit.DefragRest,
+			name: nodeops.ProcedureDefrag, build: defrag, takes: defragTakes, perGB: copyingPerGB, waits: 3 * stepkit.DefragRest,
 			offered: defragOffered, guards: defragGuards,
 			again: again{needless: defragNeedless, right: sameData},
 		},
 		{
-			name: etcdops.ProcedureRelieve, scope: SomeNodes, build: relieve, takes: always(30 * time.Second),
+			name: nodeops.ProcedureRelieve, scope: SomeNodes, build: relieve, takes: always(30 * time.Second),
 			offered: ailing, guards: relieveGuards, sideEffects: []declaration{declareVacuum},
 		},
 		{
-			name: etcdops.ProcedureReaddress, scope: SomeNodes, build: readdress,
+			name: nodeops.ProcedureReaddress, scope: SomeNodes, build: readdress,
 			takes: readdressTakes, offered: movedNodes, guards: readdressGuards, sideEffects: []declaration{declareUnmasking, declareMove},
-			again: again{needless: noneBegun(StepAddress, StepEnv), right: restartRight},
+			again: again{needless: noneBegun(planning.StepAddress, planning.StepEnv), right: restartRight},
 		},
 		{
-			name: etcdops.ProcedureRejoin, scope: OneNode, build: rejoin, waits: 15 * time.Minute, takes: always(20 * time.Second), perGB: copyingPerGB,
+			name: nodeops.ProcedureRejoin, scope: OneNode, build: rejoin, waits: 15 * time.Minute, takes: always(20 * time.Second), perGB: copyingPerGB,
 			offered: func(f etcdops.Facts, v etcdops.Verdict) []string {
-				nodes := repairable(etcdops.ProcedureRejoin)(f, v)
+				nodes := repairable(nodeops.ProcedureRejoin)(f, v)
 				return nodes[:min(1, len(nodes))]
 			},
 			guards:      func(in *planning.Input, nodes []string) []guard.Rule { return rejoinGuards(in, nodes[0]) },
-			again:       again{needless: noneBegun(StepRemove, StepAdd), right: rejoinRight},
+			again:       again{needless: noneBegun(planning.StepRemove, planning.StepAdd), right: rejoinRight},
 			sideEffects: []declaration{declareUnmasking, declareAddition, declareMovedManifest},
 		},
 		{
-			name: etcdops.ProcedureRemove, scope: SomeNodes, build: remove,
+			name: nodeops.ProcedureRemove, scope: SomeNodes, build: remove,
 			takes: func(n int) time.Duration { return time.Duration(10+5*n) * time.Second },
 			// Without quorum nothing can be removed, and the other procedures do without the machine.
 			offered: func(f etcdops.Facts, v etcdops.Verdict) []string {
@@ -117,19 +118,19 @@ func procedures() []procedure {
 		},
 	}, replacingProcedures(), []procedure{
 		{
-			name: etcdops.ProcedureJoin, scope: OneNode, gone: true, build: join, takes: always(time.Minute), perGB: copyingPerGB,
+			name: nodeops.ProcedureJoin, scope: OneNode, gone: true, build: join, takes: always(time.Minute), perGB: copyingPerGB,
 			offered:     joinable,
 			guards:      func(in *planning.Input, nodes []string) []guard.Rule { return joinGuards(in, nodes[0]) },
-			again:       again{needless: noneBegun(StepRemove, StepAdd, StepStart), right: joinRight},
+			again:       again{needless: noneBegun(planning.StepRemove, planning.StepAdd, planning.StepStart), right: joinRight},
 			sideEffects: []declaration{declareUnmasking, declareAddition, declareKeys, declarePattern},
 		},
 		{
-			name: etcdops.ProcedurePostRestore, build: postRestore, takes: always(30 * time.Second),
+			name: nodeops.ProcedurePostRestore, build: postRestore, takes: always(30 * time.Second),
 			offered: postRestoreOffered, guards: postRestoreGuards,
 			again: again{right: postRestoreRight},
 		},
-		{name: etcdops.ProcedureRollback, build: rollback, takes: always(15 * time.Second)},
-		{name: etcdops.ProcedurePractice, build: practice, takes: always(30 * time.Second), again: again{needless: quorumIsBack, right: replaceRight}},
+		{name: nodeops.ProcedureRollback, build: rollback, takes: always(15 * time.Second)},
+		{name: nodeops.ProcedurePractice, build: practice, takes: always(30 * time.Second), again: again{needless: quorumIsBack, right: replaceRight}},
 	}, operatedProcedures())
 }
 
@@ -140,13 +141,13 @@ func replacingProcedures() []procedure {
 	replacingEffects := []declaration{declareUnmasking, declareReturn, declareMove, declareMovedManifest}
 	return []procedure{
 		{
-			name: etcdops.ProcedureSalvage, gone: true, build: salvage, waits: 15 * time.Minute,
+			name: nodeops.ProcedureSalvage, gone: true, build: salvage, waits: 15 * time.Minute,
 			takes: always(10 * time.Second), perGB: copyingPerGB, inPods: 20 * time.Second,
 			offered: all, guards: salvageGuards,
 			again: replacing, sideEffects: replacingEffects,
 		},
 		{
-			name: etcdops.ProcedureRestore, gone: true, build: restore, waits: 30 * time.Minute,
+			name: nodeops.ProcedureRestore, gone: true, build: restore, waits: 30 * time.Minute,
 			takes: always(10 * time.Second), perGB: copyingPerGB, inPods: 20 * time.Second,
 			offered: all,
 			guards: func(in *planning.Input, nodes []string) []guard.Rule {
@@ -155,7 +156,7 @@ func replacingProcedures() []procedure {
 			again: replacing, sideEffects: replacingEffects,
 		},
 		{
-			name: etcdops.ProcedureRebuild, gone: true, build: rebuildCluster, takes: always(time.Minute),
+			name: nodeops.ProcedureRebuild, gone: true, build: rebuildCluster, takes: always(time.Minute),
 			offered: rebuildable, guards: rebuildGuards,
 			again: again{needless: quorumIsBack},
 		},
@@ -166,11 +167,11 @@ func operatedProcedures() []procedure {
 	const rewriting = 20 * time.Minute
 	return []procedure{
 		{
-			name: etcdops.ProcedureBackup, operated: true, build: backup, takes: always(30 * time.Second), guards: backupGuards,
+			name: nodeops.ProcedureBackup, operated: true, build: backup, takes: always(30 * time.Second), guards: backupGuards,
 			offered: func(f etcdops.Facts, _ etcdops.Verdict) []string { return query.MemberNodes(f) },
 		},
-		{name: etcdops.ProcedureEncrypt, operated: true, build: encrypt, takes: always(rewriting), offered: whileEncryption(false), guards: encryptGuards},
-		{name: etcdops.ProcedureDecrypt, operated: true, build: encrypt, takes: always(rewriting), offered: whileEncryption(true), guards: encryptGuards},
+		{name: nodeops.ProcedureEncrypt, operated: true, build: encrypt, takes: always(rewriting), offered: whileEncryption(false), guards: encryptGuards},
+		{name: nodeops.ProcedureDecrypt, operated: true, build: encrypt, takes: always(rewriting), offered: whileEncryption(true), guards: encryptGuards},
 	}
 }
 
@@ -178,7 +179,7 @@ func always(d time.Duration) func(int) time.Duration { return func(int) time.Dur
 
 // repairable gives the nodes that a procedure would repair: those of the recommendation
 // where it is the recommended one, or else those that are down, or else all.
-func repairable(p etcdops.Procedure) func(etcdops.Facts, etcdops.Verdict) []string {
+func repairable(p nodeops.Procedure) func(etcdops.Facts, etcdops.Verdict) []string {
 	return func(f etcdops.Facts, v etcdops.Verdict) []string {
 		if v.Recommended.Procedure == p && len(v.Recommended.Nodes) > 0 {
 			return v.Recommended.Nodes
@@ -196,11 +197,11 @@ func repairable(p etcdops.Procedure) func(etcdops.Facts, etcdops.Verdict) []stri
 // joinable gives the machine that would join: the recommended one, or else the first that has
 // no etcd.
 func joinable(f etcdops.Facts, v etcdops.Verdict) []string {
-	if r := v.Recommended; r.Procedure == etcdops.ProcedureJoin && len(r.Nodes) > 0 {
+	if r := v.Recommended; r.Procedure == nodeops.ProcedureJoin && len(r.Nodes) > 0 {
 		return r.Nodes[:1]
 	}
 	for _, n := range f.Nodes {
-		if plane, _ := f.ControlPlane.Node(n.Node); n.Bare() || f.Spare(n) || plane.LacksDirectory() && n.Platform == etcdops.PlatformNone {
+		if plane, _ := f.ControlPlane.Node(n.Node); n.Bare() || f.Spare(n) || plane.LacksDirectory() && n.Platform == nodeops.PlatformNone {
 			return []string{n.Node}
 		}
 	}
@@ -208,7 +209,7 @@ func joinable(f etcdops.Facts, v etcdops.Verdict) []string {
 }
 
 // procedureOf finds a procedure; known is false for what novatui does not run.
-func procedureOf(name etcdops.Procedure) (p procedure, known bool) {
+func procedureOf(name nodeops.Procedure) (p procedure, known bool) {
 	all := procedures()
 	if i := slices.IndexFunc(all, func(p procedure) bool { return p.name == name }); i >= 0 {
 		return all[i], true
@@ -230,23 +231,23 @@ func Plannable() []string {
 // Repairs lists those of them that mend something, on whatever platform.
 func Repairs() []string {
 	return slices.DeleteFunc(Plannable(), func(name string) bool {
-		p, _ := procedureOf(etcdops.Procedure(name))
-		return p.operated || p.name == etcdops.ProcedurePostRestore || p.name == etcdops.ProcedureRebuild
+		p, _ := procedureOf(nodeops.Procedure(name))
+		return p.operated || p.name == nodeops.ProcedurePostRestore || p.name == nodeops.ProcedureRebuild
 	})
 }
 
 // ReplacesCluster reports whether a procedure replaces the data of every member.
-func ReplacesCluster(name etcdops.Procedure) bool { return planning.Replaces(name) }
+func ReplacesCluster(name nodeops.Procedure) bool { return planning.Replaces(name) }
 
 // Takes is Estimate for the platform and the database of a cluster.
-func Takes(name etcdops.Procedure, f etcdops.Facts, n int) time.Duration {
-	return EstimateFrom(name, f, n, etcdops.Snapshot{})
+func Takes(name nodeops.Procedure, f etcdops.Facts, n int) time.Duration {
+	return EstimateFrom(name, f, n, nodeops.Snapshot{})
 }
 
 // EstimateFrom is Takes with the snapshot that a restore starts from, which may be zero.
-func EstimateFrom(name etcdops.Procedure, f etcdops.Facts, n int, source etcdops.Snapshot) time.Duration {
+func EstimateFrom(name nodeops.Procedure, f etcdops.Facts, n int, source nodeops.Snapshot) time.Duration {
 	own := Estimate(name, n)
-	if name == etcdops.ProcedureRenew {
+	if name == nodeops.ProcedureRenew {
 		own += estimateKubeCerts(f, n)
 	}
 	return scaleEstimate(own, name, f, source)
@@ -256,13 +257,13 @@ func EstimateFrom(name etcdops.Procedure, f etcdops.Facts, n int, source etcdops
 const copyingPerGB = 25 * time.Second
 
 // scaleEstimate returns how long a procedure takes on a cluster, given its time with a small database under systemd.
-func scaleEstimate(own time.Duration, name etcdops.Procedure, f etcdops.Facts, source etcdops.Snapshot) time.Duration {
+func scaleEstimate(own time.Duration, name nodeops.Procedure, f etcdops.Facts, source nodeops.Snapshot) time.Duration {
 	p, _ := procedureOf(name)
 	var size int64
 	for _, n := range f.Nodes {
 		size = max(size, n.Endpoint.DBSize, n.Data.DBBytes)
 	}
-	if name == etcdops.ProcedureRestore { // The members may have no data left.
+	if name == nodeops.ProcedureRestore { // The members may have no data left.
 		size = cmp.Or(source.ContentBytes, max(size, FindRecommendedSnapshot(f, etcdops.Verdict{}).ContentBytes))
 	}
 	own += time.Duration(float64(p.perGB) * float64(size) / 1e9).Round(5 * time.Second)
@@ -272,7 +273,7 @@ func scaleEstimate(own time.Duration, name etcdops.Procedure, f etcdops.Facts, s
 	return max(own, operatorsTake(name, f))
 }
 
-func operatorsTake(name etcdops.Procedure, f etcdops.Facts) time.Duration {
+func operatorsTake(name nodeops.Procedure, f etcdops.Facts) time.Duration {
 	if p, _ := procedureOf(name); f.Platform().Traits().Operated {
 		return p.waits
 	}
@@ -280,14 +281,14 @@ func operatorsTake(name etcdops.Procedure, f etcdops.Facts) time.Duration {
 }
 
 // ScopeOf says on which nodes a procedure acts.
-func ScopeOf(name etcdops.Procedure) Scope {
+func ScopeOf(name nodeops.Procedure) Scope {
 	p, _ := procedureOf(name)
 	return p.scope
 }
 
 // Estimate is how long a procedure on n nodes takes as a rule, 0 where novatui
 // does not do it itself.
-func Estimate(name etcdops.Procedure, n int) time.Duration {
+func Estimate(name nodeops.Procedure, n int) time.Duration {
 	if p, known := procedureOf(name); known {
 		return p.takes(n)
 	}
@@ -295,19 +296,19 @@ func Estimate(name etcdops.Procedure, n int) time.Duration {
 }
 
 // noneBegun: the run has begun no step of these kinds, which are those that mend.
-func noneBegun(kinds ...StepKind) func(*planning.Input, journalled) bool {
+func noneBegun(kinds ...planning.StepKind) func(*planning.Input, journalled) bool {
 	return func(_ *planning.Input, j journalled) bool {
-		return !slices.ContainsFunc(kinds, func(kind StepKind) bool { return j.begun(kind, "") })
+		return !slices.ContainsFunc(kinds, func(kind planning.StepKind) bool { return j.begun(kind, "") })
 	}
 }
 
 func quorumIsBack(in *planning.Input, j journalled) bool {
-	return !in.Verdict.Quorum.Holds && !j.begun(StepStart, "")
+	return !in.Verdict.Quorum.Holds && !j.begun(planning.StepStart, "")
 }
 
 // defragNeedless: without the alarm the cluster was healthy to begin with.
 func defragNeedless(in *planning.Input, j journalled) bool {
-	return len(in.Facts.OutOfSpace()) > 0 && !j.begun(StepCompact, "")
+	return len(in.Facts.OutOfSpace()) > 0 && !j.begun(planning.StepCompact, "")
 }
 
 // renewNeedless: a healthy etcd says nothing of Kubernetes' certificates.
@@ -318,7 +319,7 @@ func renewNeedless(in *planning.Input, j journalled) bool {
 
 func replaceRight(in *planning.Input, all []string, j journalled) []guard.Rule {
 	rules := []guard.Rule{requireQuorumLost(in), resumeCheck{in}.servedSince(j), guard.RequireEnvEffective(all), guard.RequireCompatibleVersions(), guard.RequireValidCerts(all)}
-	if !j.begun(StepStop, "") {
+	if !j.begun(planning.StepStop, "") {
 		rules = append(rules, guard.RequireSameCluster())
 	}
 	return rules
@@ -329,7 +330,7 @@ func rejoinRight(in *planning.Input, nodes []string, j journalled) []guard.Rule 
 		return rebuildMemberGuards(in, in.Request.Nodes[0])
 	}
 	rules := []guard.Rule{guard.RequireQuorumAfterRemoval(nodes[0]), guard.RequireNoPendingMember(nodes[0]), guard.RequireEnvEffective(nodes), guard.RequireJoinFlags(nodes[0]), guard.RequireCompatibleVersions(), guard.RequireValidCerts(nodes)}
-	if !j.begun(StepStop, "") {
+	if !j.begun(planning.StepStop, "") {
 		rules = append(rules, guard.RequireUnhealthy(nodes[0]), guard.RequireDataCause(nodes[0]))
 	}
 	return rules
@@ -345,7 +346,7 @@ func joinRight(in *planning.Input, nodes []string, _ journalled) []guard.Rule {
 
 // restartRight asks only about the members that are not restarted yet.
 func restartRight(_ *planning.Input, nodes []string, j journalled) []guard.Rule {
-	left := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return j.done(StepRestart, node) })
+	left := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return j.done(planning.StepRestart, node) })
 	return []guard.Rule{guard.RequireSameHistory(left), guard.RequireConsistent(left), guard.RequireValidCerts(left)}
 }
 

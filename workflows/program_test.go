@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -16,21 +16,21 @@ func TestRestoreBringsItsTool(t *testing.T) {
 	const own = "/var/lib/novatui/bin/etcdutl"
 	none := msg.M("program.noexec", "path", "/var/lib")
 	for what, c := range map[string]struct {
-		tools   etcdops.ToolVersions
+		tools   nodeops.ToolVersions
 		uses    string
 		blocked bool
 	}{
-		"has its tool":     {etcdops.ToolVersions{Etcdutl: "3.6.1", EtcdutlPath: "/opt/etcd/etcdutl", Own: etcdops.OwnTool{Path: own}}, "/opt/etcd/etcdutl", false},
-		"has none":         {etcdops.ToolVersions{Etcdctl: "3.6.1", EtcdctlPath: "/opt/etcd/etcdctl", Own: etcdops.OwnTool{Path: own}}, own, false},
-		"cannot bump":      {etcdops.ToolVersions{Etcdctl: "3.4.20", EtcdctlPath: "/opt/etcd/etcdctl", Own: etcdops.OwnTool{Path: own}}, own, false},
-		"ours cannot":      {etcdops.ToolVersions{Etcdctl: "3.4.20", EtcdctlPath: "/opt/etcd/etcdctl", Own: etcdops.OwnTool{Why: none}}, "/opt/etcd/etcdctl", false},
-		"neither can":      {etcdops.ToolVersions{Etcdctl: "3.6.1", EtcdctlPath: "/opt/etcd/etcdctl", Own: etcdops.OwnTool{Why: none}}, "", true},
-		"nobody was asked": {etcdops.ToolVersions{Etcdctl: "3.6.1", EtcdctlPath: "/opt/etcd/etcdctl"}, "", true},
+		"has its tool":     {nodeops.ToolVersions{Etcdutl: "3.6.1", EtcdutlPath: "/opt/etcd/etcdutl", Own: nodeops.OwnTool{Path: own}}, "/opt/etcd/etcdutl", false},
+		"has none":         {nodeops.ToolVersions{Etcdctl: "3.6.1", EtcdctlPath: "/opt/etcd/etcdctl", Own: nodeops.OwnTool{Path: own}}, own, false},
+		"cannot bump":      {nodeops.ToolVersions{Etcdctl: "3.4.20", EtcdctlPath: "/opt/etcd/etcdctl", Own: nodeops.OwnTool{Path: own}}, own, false},
+		"ours cannot":      {nodeops.ToolVersions{Etcdctl: "3.4.20", EtcdctlPath: "/opt/etcd/etcdctl", Own: nodeops.OwnTool{Why: none}}, "/opt/etcd/etcdctl", false},
+		"neither can":      {nodeops.ToolVersions{Etcdctl: "3.6.1", EtcdctlPath: "/opt/etcd/etcdctl", Own: nodeops.OwnTool{Why: none}}, "", true},
+		"nobody was asked": {nodeops.ToolVersions{Etcdctl: "3.6.1", EtcdctlPath: "/opt/etcd/etcdctl"}, "", true},
 	} {
 		f, v := factsOf(3)
 		loseAll(&f, &v)
 		f.Nodes[1].Versions = c.tools
-		plan := mustBuild(t, noSite{found: []etcdops.Snapshot{goodSnapshot("master-1")}}, f, v, restoreFrom("master-1"))
+		plan := mustBuild(t, noSite{found: []nodeops.Snapshot{goodSnapshot("master-1")}}, f, v, restoreFrom("master-1"))
 		at := slices.IndexFunc(plan.Guards, func(g engine.Finding) bool { return g.ID == "tools" })
 		if at < 0 || (plan.Guards[at].Result == engine.Block) != c.blocked {
 			t.Errorf("%s: guards %+v", what, plan.Guards)

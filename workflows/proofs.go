@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/verify"
 )
@@ -45,7 +46,7 @@ func (o Opened) Judge(f etcdops.Facts, v etcdops.Verdict) []Proof {
 // the cluster is not healthy without them, whatever the run proves.
 func (o Opened) StillDown(v etcdops.Verdict) []string {
 	in := o.input()
-	if o.Request.Procedure == etcdops.ProcedureFixCause { // It verifies no member, and its nodes may have further causes.
+	if o.Request.Procedure == nodeops.ProcedureFixCause { // It verifies no member, and its nodes may have further causes.
 		return verify.OthersDown(v, nil)
 	}
 	return verify.OthersDown(v, in.ExpectedHealthy(in.Targets()))

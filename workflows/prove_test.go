@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // TestNodesForgotten: after a restore, and only then, nodes that have joined since the
@@ -15,7 +16,7 @@ func TestNodesForgotten(t *testing.T) {
 	f, v := factsOf(3)
 	loseAll(&f, &v)
 	f.Kubernetes.Nodes = []etcdops.Heartbeat{{Name: "w1"}, {Name: "w2"}}
-	plan, err := Build(t.Context(), noSite{found: []etcdops.Snapshot{goodSnapshot("master-1")}}, f, v, restoreFrom("master-1"))
+	plan, err := Build(t.Context(), noSite{found: []nodeops.Snapshot{goodSnapshot("master-1")}}, f, v, restoreFrom("master-1"))
 	if err != nil {
 		t.Fatal(err)
 	}

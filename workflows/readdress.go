@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
@@ -23,13 +24,13 @@ import (
 //
 // Without quorum the membership cannot be changed. Then the cluster is built anew from the
 // newest data, with the new addresses: a salvage does that, and so does a restore, see moves.
-func readdress(pl *planner, r Request) (engine.Plan, error) {
+func readdress(pl *planner, r planning.Request) (engine.Plan, error) {
 	endpoints := endpointSteps{pl.Builder}
 	if len(r.Nodes) == 0 {
 		return engine.Plan{}, badRequest(msg.M("request.readdress"))
 	}
 	p := newPlan(pl, r, msg.M("readdress.title", "members", pl.In.Labels(r.Nodes)))
-	p.Estimate(Estimate(etcdops.ProcedureReaddress, len(r.Nodes)))
+	p.Estimate(Estimate(nodeops.ProcedureReaddress, len(r.Nodes)))
 	p.Kept(msg.M("readdress.kept", "moves", movesSaid(pl.In)))
 	p.WayBack(msg.M("readdress.way-back"))
 	p.Guards(readdressGuards(pl.In, r.Nodes)...)

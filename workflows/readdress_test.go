@@ -6,8 +6,10 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // addressGone is what the diagnosis says of a member whose machine has moved.
@@ -16,7 +18,7 @@ var addressGone = etcdops.Cause{ID: "listen-addr-absent", Confidence: etcdops.Ce
 // move gives a node's machine another address: 10.0.0.2 becomes 10.0.0.12.
 func move(f *etcdops.Facts, v *etcdops.Verdict, nodes ...int) {
 	for i := range f.Nodes {
-		f.Nodes[i].Host.Addresses = []etcdops.AddressFacts{{IP: f.Nodes[i].Address, Bits: 24, Device: "eth0"}}
+		f.Nodes[i].Host.Addresses = []nodeops.AddressFacts{{IP: f.Nodes[i].Address, Bits: 24, Device: "eth0"}}
 	}
 	for _, i := range nodes {
 		n := &f.Nodes[i]
@@ -27,8 +29,8 @@ func move(f *etcdops.Facts, v *etcdops.Verdict, nodes ...int) {
 	}
 }
 
-func readdressOf(nodes ...string) Request {
-	return Request{Procedure: etcdops.ProcedureReaddress, Nodes: nodes}
+func readdressOf(nodes ...string) planning.Request {
+	return planning.Request{Procedure: nodeops.ProcedureReaddress, Nodes: nodes}
 }
 
 func TestReaddressIsRefused(t *testing.T) {
@@ -42,7 +44,7 @@ func TestReaddressIsRefused(t *testing.T) {
 		}, "new-address", false},
 		"several addresses could stand for it": {func(f *etcdops.Facts, _ *etcdops.Verdict) {
 			f.Nodes[1].Address = "master-2.example"
-			f.Nodes[1].Host.Addresses = append(f.Nodes[1].Host.Addresses, etcdops.AddressFacts{IP: "10.0.0.77", Bits: 24, Device: "eth1"})
+			f.Nodes[1].Host.Addresses = append(f.Nodes[1].Host.Addresses, nodeops.AddressFacts{IP: "10.0.0.77", Bits: 24, Device: "eth1"})
 		}, "new-address", false},
 		"another network": {func(f *etcdops.Facts, _ *etcdops.Verdict) {
 			f.Nodes[1].Host.Addresses[0].IP = "192.168.7.2"
@@ -51,7 +53,7 @@ func TestReaddressIsRefused(t *testing.T) {
 			f.Nodes[1].OldAddressTaken = true
 		}, "old-address", true},
 		"the certificate is for the old address": {func(f *etcdops.Facts, _ *etcdops.Verdict) {
-			f.Nodes[1].Certs = []etcdops.CertFacts{{Use: "peer", Path: "/p.pem", SANs: []string{"10.0.0.2"}}}
+			f.Nodes[1].Certs = []nodeops.CertFacts{{Use: "peer", Path: "/p.pem", SANs: []string{"10.0.0.2"}}}
 		}, "cert-names", false},
 		"the unit has the old address": {func(f *etcdops.Facts, _ *etcdops.Verdict) {
 			f.Nodes[1].Service.Args = []string{"/usr/bin/etcd", "--listen-peer-urls=https://10.0.0.2:2380"}
@@ -100,17 +102,17 @@ func TestReaddressInTurn(t *testing.T) {
 }
 
 func TestSwapIsNotRecommendedForReaddress(t *testing.T) {
-	for address, want := range map[string]etcdops.Procedure{"10.0.0.3": etcdops.ProcedureFixCause, "10.0.0.12": etcdops.ProcedureReaddress} {
+	for address, want := range map[string]nodeops.Procedure{"10.0.0.3": nodeops.ProcedureFixCause, "10.0.0.12": nodeops.ProcedureReaddress} {
 		f, v := factsOf(5)
 		move(&f, &v, 1, 2)
 		f.Nodes[1].Address, f.Nodes[1].Host.Addresses[0].IP = address, address
 		f.Nodes[2].Address, f.Nodes[2].Host.Addresses[0].IP = "10.0.0.2", "10.0.0.2"
-		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureReaddress, Nodes: []string{"master-2", "master-3"}}
+		v.Recommended = etcdops.Recommendation{Procedure: nodeops.ProcedureReaddress, Nodes: []string{"master-2", "master-3"}}
 		if v, _ = Advise(f, v, nil); v.Recommended.Procedure != want {
 			t.Errorf("master-2 at %s: got %+v, want %s", address, v.Recommended, want)
 		}
-		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureReaddress, Nodes: []string{"master-3"}}
-		if v, _ = Advise(f, v, nil); v.Recommended.Procedure != etcdops.ProcedureFixCause {
+		v.Recommended = etcdops.Recommendation{Procedure: nodeops.ProcedureReaddress, Nodes: []string{"master-3"}}
+		if v, _ = Advise(f, v, nil); v.Recommended.Procedure != nodeops.ProcedureFixCause {
 			t.Errorf("master-3 alone cannot take the peer URL of master-2, but got %+v", v.Recommended)
 		}
 	}
@@ -120,7 +122,7 @@ func TestSwapIsNotRecommendedForReaddress(t *testing.T) {
 // the old address in their settings: the run is not over.
 func TestReaddressGoesOnWhileHealthy(t *testing.T) {
 	f, v := factsOf(3)
-	pl := newPlanner(noSite{}, Stored{Facts: f, Verdict: v}, Request{})
+	pl := newPlanner(noSite{}, planning.Stored{Facts: f, Verdict: v}, planning.Request{})
 	later := resumeCheck{pl.In}
 	pl.In.Request = readdressOf("master-2")
 	begun := journalled{engine.State{Steps: map[string]engine.StepState{"env/master-2": {Runs: 1}}}}

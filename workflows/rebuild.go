@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -21,7 +22,7 @@ import (
 // rebuildCluster brings a cluster back on nodes that have only the packages, from a full backup. The manifests stay
 // outside the kubelet's directory, and a unit stays masked, until every node has the restored data: kubeadm's first
 // manifest lists only its own member, and would bootstrap an empty cluster that the controllers then act on.
-func rebuildCluster(pl *planner, r Request) (engine.Plan, error) {
+func rebuildCluster(pl *planner, r planning.Request) (engine.Plan, error) {
 	in := pl.In
 	if in.Rebuild == nil {
 		return engine.Plan{}, badRequest(msg.M("request.snapshot"))
@@ -57,7 +58,7 @@ func rebuildCluster(pl *planner, r Request) (engine.Plan, error) {
 
 // rebuildMember gives one blank node its files, and then replaces its member in the cluster that still runs. The
 // snapshot is not used.
-func rebuildMember(pl *planner, r Request) (engine.Plan, error) {
+func rebuildMember(pl *planner, r planning.Request) (engine.Plan, error) {
 	in, node := pl.In, r.Nodes[0]
 	helper, ok := in.ChooseJoinHelper(node)
 	p := pl.newRebuild(r, msg.M("rebuild-member.title", "node", node))
@@ -80,9 +81,9 @@ func rebuildMember(pl *planner, r Request) (engine.Plan, error) {
 	return p.finish()
 }
 
-func (pl *planner) newRebuild(r Request, title msg.Msg) *draft {
+func (pl *planner) newRebuild(r planning.Request, title msg.Msg) *draft {
 	p := newPlan(pl, r, title)
-	p.Estimate(Estimate(etcdops.ProcedureRebuild, 1))
+	p.Estimate(Estimate(nodeops.ProcedureRebuild, 1))
 	p.Kept(msg.M("rebuild.kept", "aside", pl.In.AsideSuffix()))
 	return p
 }
@@ -119,7 +120,7 @@ func rebuildNodeGuards(in *planning.Input) []guard.Rule {
 	return []guard.Rule{
 		requireUnused(r), requireAddresses(r), requireHostnames(r), requirePackages(r),
 		requireVersions(r, in.Snapshots[0]), checkImages(r), requireValidCerts(r),
-		pinFacts(guard.RequireSpace(nodes, func(f etcdops.Facts, n etcdops.NodeFacts) int64 { return restoreNeeds(in, f, n) }), in.Facts),
+		pinFacts(guard.RequireSpace(nodes, func(f etcdops.Facts, n nodeops.NodeFacts) int64 { return restoreNeeds(in, f, n) }), in.Facts),
 	}
 }
 
@@ -148,7 +149,7 @@ func rebuildable(f etcdops.Facts, v etcdops.Verdict) []string {
 // advisePackaged returns what to do where a blocked recommendation is for a node that has only the config of etcd's
 // package, beside a quorum; otherwise zero. The block would be about one missing setting.
 func advisePackaged(f etcdops.Facts, r etcdops.Recommendation, all []Assessed) msg.Msg {
-	a, offered := findAssessed(all, etcdops.ProcedureRebuild)
+	a, offered := findAssessed(all, nodeops.ProcedureRebuild)
 	switch {
 	case !offered || r.Procedure == a.Procedure || !slices.Equal(a.Nodes, r.Nodes) || !query.Node(f, a.Nodes[0]).Unconfigured():
 		return msg.Msg{}
@@ -159,20 +160,20 @@ func advisePackaged(f etcdops.Facts, r etcdops.Recommendation, all []Assessed) m
 }
 
 // usesFullBackup reports whether a request is for rebuildCluster or, as a rejoin with a snapshot, for rebuildMember.
-func usesFullBackup(r Request) bool {
-	return r.Procedure == etcdops.ProcedureRebuild || r.Procedure == etcdops.ProcedureRejoin && len(r.Snapshots) > 0
+func usesFullBackup(r planning.Request) bool {
+	return r.Procedure == nodeops.ProcedureRebuild || r.Procedure == nodeops.ProcedureRejoin && len(r.Snapshots) > 0
 }
 
 // narrowRebuild turns a rebuild beside a quorum into the rejoin of one node, which is how it is resumed and verified.
-func narrowRebuild(f etcdops.Facts, v etcdops.Verdict, r Request) Request {
-	if nodes := rebuildable(f, v); r.Procedure == etcdops.ProcedureRebuild && v.Quorum.Holds && len(nodes) == 1 {
-		r.Procedure, r.Nodes = etcdops.ProcedureRejoin, nodes
+func narrowRebuild(f etcdops.Facts, v etcdops.Verdict, r planning.Request) planning.Request {
+	if nodes := rebuildable(f, v); r.Procedure == nodeops.ProcedureRebuild && v.Quorum.Holds && len(nodes) == 1 {
+		r.Procedure, r.Nodes = nodeops.ProcedureRejoin, nodes
 	}
 	return r
 }
 
 // prepareRebuild reads the backup, and surveys the nodes for it.
-func prepareRebuild(ctx context.Context, site Site, stored Stored, r Request, known []etcdops.Snapshot) (Stored, error) {
+func prepareRebuild(ctx context.Context, site Site, stored planning.Stored, r planning.Request, known []nodeops.Snapshot) (planning.Stored, error) {
 	conns, can := site.(etcdops.Conns)
 	switch {
 	case !can:
@@ -189,7 +190,7 @@ func prepareRebuild(ctx context.Context, site Site, stored Stored, r Request, kn
 	if err != nil {
 		return stored, err
 	}
-	nodes := slices.DeleteFunc(slices.Clone(stored.Facts.Nodes), func(n etcdops.NodeFacts) bool {
+	nodes := slices.DeleteFunc(slices.Clone(stored.Facts.Nodes), func(n nodeops.NodeFacts) bool {
 		return !n.Reachable || slices.Contains(r.Gone, n.Node) || len(r.Nodes) > 0 && !slices.Contains(r.Nodes, n.Node)
 	})
 	prepared, err := fullbackup.Prepare(ctx, conns, backup, source.PeerURLs, nodes)
@@ -198,7 +199,7 @@ func prepareRebuild(ctx context.Context, site Site, stored Stored, r Request, kn
 	}
 	stored.Rebuild = &prepared
 	assumed := prepared.Assume(stored.Facts)
-	lacksTool := slices.ContainsFunc(query.Nodes(assumed, prepared.Nodes()), func(n etcdops.NodeFacts) bool { return !n.Versions.CanBump() })
+	lacksTool := slices.ContainsFunc(query.Nodes(assumed, prepared.Nodes()), func(n nodeops.NodeFacts) bool { return !n.Versions.CanBump() })
 	if lacksTool || source.Packing != etcddb.Plain { // The agent restores then, or unpacks.
 		stored.Facts.Nodes = slices.Clone(stored.Facts.Nodes)
 		for i, n := range site.Equip(ctx, assumed).Nodes {
@@ -217,19 +218,19 @@ func listRoots(f etcdops.Facts) (roots []string) {
 
 // rollbackRebuild leaves the nodes blank again. The manifests go before the data, so that a reboot in between starts
 // no empty cluster.
-func rollbackRebuild(pl *planner, r Request) (engine.Plan, error) {
+func rollbackRebuild(pl *planner, r planning.Request) (engine.Plan, error) {
 	in, u := pl.In, pl.In.Undone
 	p := pl.newRollback(r)
 	p.Kept(msg.M("rebuild.rollback.kept", "deletes", true, "aside", in.AsideSuffix(), "dir", in.Host(in.Rebuild.Nodes()[0]).RunDir(u.Request.Tag)))
 	nodes := in.Rebuild.Nodes()
 	p.Guards(rollbackPossible(in), guard.RequireReachable(nodes), in.RequireIdentity(nodes), laterChanges(in), rollbackServing(in), rollbackWrites(in))
-	p.Guards(requireBlank(query.Without(nodes, u.BegunOn(StepPlace)))) // It would be that of somebody else's repair.
+	p.Guards(requireBlank(query.Without(nodes, u.BegunOn(planning.StepPlace)))) // It would be that of somebody else's repair.
 	p.Stage("stop", msg.M("rebuild.stage.stop"), buildPerBlankNode(pl.Builder, func(sb rebuildSteps) []engine.Step {
 		return sb.StopAll(rollbackServing(in), rollbackWrites(in))
 	})...)
-	p.Stage("stopped", msg.M("restore.stage.stopped"), stepkit.Each(u.BegunOn(StepStart), pl.service.VerifyStopped)...)
+	p.Stage("stopped", msg.M("restore.stage.stopped"), stepkit.Each(u.BegunOn(planning.StepStart), pl.service.VerifyStopped)...)
 	p.Stage("files-back", msg.M("rebuild.stage.files-back"), buildPerBlankNode(pl.Builder, rebuildSteps.RemoveFiles)...)
-	p.Stage("restored-aside", msg.M("rollback.stage.restored-aside"), stepkit.Each(u.BegunOn(StepPlace), func(node string) engine.Step {
+	p.Stage("restored-aside", msg.M("rollback.stage.restored-aside"), stepkit.Each(u.BegunOn(planning.StepPlace), func(node string) engine.Step {
 		s := rollbackSteps{pl.Builder}.setRestoredAside(node)
 		s.Guards = pl.GuardIdentity(node) // The others ask for etcd's config, which is gone. The command refuses an open directory.
 		return s

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
@@ -54,7 +55,7 @@ func describeArchives(b fullbackup.Backup) []string {
 func requireBlank(nodes []string) guard.Rule {
 	return guard.Rule{ID: "nodes-blank", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
 		var asides []string
-		var packaged []etcdops.NodeFacts
+		var packaged []nodeops.NodeFacts
 		for _, n := range query.Nodes(f, nodes) {
 			switch {
 			case n.Unconfigured() && (n.HasLog() || n.Data.HasMember):
@@ -82,8 +83,8 @@ func requireBlank(nodes []string) guard.Rule {
 
 // explainPackaged returns how to stop the etcd that a package has started, for all nodes on which the steps are those of
 // the first. The data leaves its parent directory too, which is often the data directory of the backup.
-func explainPackaged(nodes []etcdops.NodeFacts) msg.Msg {
-	format := func(n etcdops.NodeFacts) string {
+func explainPackaged(nodes []nodeops.NodeFacts) msg.Msg {
+	format := func(n nodeops.NodeFacts) string {
 		return "systemctl disable --now " + remote.Quote(n.Service.Name) + " && mv -T " + remote.Quote(n.Data.Path) + " " + remote.Quote(n.Root+"/var/lib/etcd.package-default")
 	}
 	var alike []string
@@ -97,7 +98,7 @@ func explainPackaged(nodes []etcdops.NodeFacts) msg.Msg {
 
 // checkEachTarget returns a rule's result for the first target that blocks, or else for the first that warns, or else pass.
 // check returns the zero result where it has no objection.
-func checkEachTarget(r fullbackup.Rebuild, pass msg.Msg, check func(fullbackup.Target, etcdops.NodeFacts) guard.Result) func(etcdops.Facts, etcdops.Verdict) guard.Result {
+func checkEachTarget(r fullbackup.Rebuild, pass msg.Msg, check func(fullbackup.Target, nodeops.NodeFacts) guard.Result) func(etcdops.Facts, etcdops.Verdict) guard.Result {
 	return func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
 		worst := guard.Pass(pass)
 		for _, t := range r.Targets {
@@ -114,7 +115,7 @@ func checkEachTarget(r fullbackup.Rebuild, pass msg.Msg, check func(fullbackup.T
 
 // requireUnused blocks on a node that is in use for something else: its kubelet would be given to another cluster.
 func requireUnused(r fullbackup.Rebuild) guard.Rule {
-	return guard.Rule{ID: "node-unused", Evaluate: checkEachTarget(r, msg.M("guard.node-unused.pass"), func(t fullbackup.Target, n etcdops.NodeFacts) guard.Result {
+	return guard.Rule{ID: "node-unused", Evaluate: checkEachTarget(r, msg.M("guard.node-unused.pass"), func(t fullbackup.Target, n nodeops.NodeFacts) guard.Result {
 		s := t.Survey
 		if n.Unconfigured() && (n.HasLog() || n.Data.HasMember) {
 			return guard.Warn(msg.M("guard.node-unused.unknown", "node", t.Node)) // Its ports and files are for RequireBlank.
@@ -122,7 +123,7 @@ func requireUnused(r fullbackup.Rebuild) guard.Rule {
 		if n.Unconfigured() && n.Service.Enabled == "enabled" && n.Service.Name != t.From.Unit.Name {
 			return guard.Block(msg.M("guard.node-unused.unit", "node", t.Node, "unit", remote.Quote(n.Service.Name)))
 		}
-		for _, dir := range []etcdops.DirFacts{s.Data, s.WAL} {
+		for _, dir := range []nodeops.DirFacts{s.Data, s.WAL} {
 			if dir.Exists && !dir.Empty {
 				return guard.Block(msg.M("guard.node-unused.dir", "node", t.Node, "path", dir.Path))
 			}
@@ -152,7 +153,7 @@ func requireOldMembersGone(r fullbackup.Rebuild, gone []string) guard.Rule {
 		}
 		unknown := slices.DeleteFunc(r.ListOtherPeers(), func(url string) bool {
 			return slices.ContainsFunc(r.Backup.Nodes, func(n fullbackup.Node) bool { return n.HasPeerURL(url) && slices.Contains(gone, n.Name) }) ||
-				slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
+				slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
 					return slices.ContainsFunc(etcdops.HostsOf([]string{url}), n.HasAddress) || slices.Contains(gone, n.Node) && etcdops.OnHost(url, []string{n.Address})
 				})
 		})
@@ -168,10 +169,10 @@ func requireOldMembersGone(r fullbackup.Rebuild, gone []string) guard.Rule {
 
 // requireSameCluster blocks where a node would join a running cluster with the certificates of another one, or with the
 // etcd of before an upgrade.
-func requireSameCluster(r fullbackup.Rebuild, helper etcdops.NodeFacts) guard.Rule {
-	return guard.Rule{ID: "backup-current", Evaluate: checkEachTarget(r, msg.M("guard.backup-current.pass"), func(t fullbackup.Target, _ etcdops.NodeFacts) guard.Result {
+func requireSameCluster(r fullbackup.Rebuild, helper nodeops.NodeFacts) guard.Rule {
+	return guard.Rule{ID: "backup-current", Evaluate: checkEachTarget(r, msg.M("guard.backup-current.pass"), func(t fullbackup.Target, _ nodeops.NodeFacts) guard.Result {
 		saved, known := t.From.Version("etcd")
-		running, seen := etcdops.ParseVersion(helper.Endpoint.Version)
+		running, seen := nodeops.ParseVersion(helper.Endpoint.Version)
 		switch {
 		case len(t.From.CAs) > 0 && len(r.Alive) == 0:
 			return guard.Block(msg.M("guard.backup-current.ca", "node", t.Node))
@@ -184,7 +185,7 @@ func requireSameCluster(r fullbackup.Rebuild, helper etcdops.NodeFacts) guard.Ru
 
 // requirePackages blocks on a node that lacks what its packages and its installer should have brought.
 func requirePackages(r fullbackup.Rebuild) guard.Rule {
-	return guard.Rule{ID: "packages", Evaluate: checkEachTarget(r, msg.M("guard.packages.pass"), func(t fullbackup.Target, _ etcdops.NodeFacts) guard.Result {
+	return guard.Rule{ID: "packages", Evaluate: checkEachTarget(r, msg.M("guard.packages.pass"), func(t fullbackup.Target, _ nodeops.NodeFacts) guard.Result {
 		switch s := t.Survey; {
 		case len(s.MissingFiles) > 0:
 			return guard.Block(msg.M("guard.packages.files", "node", t.Node, "files", s.MissingFiles))
@@ -211,14 +212,14 @@ func requirePackages(r fullbackup.Rebuild) guard.Rule {
 const maxKubeletSkew = 3
 
 // requireVersions blocks on an etcd that cannot read the snapshot, and on a kubelet that does not fit the API server.
-func requireVersions(r fullbackup.Rebuild, snapshot etcdops.Snapshot) guard.Rule {
-	return guard.Rule{ID: "backup-versions", Evaluate: checkEachTarget(r, msg.M("guard.backup-versions.pass"), func(t fullbackup.Target, n etcdops.NodeFacts) guard.Result {
-		etcd, installed := etcdops.ParseVersion(n.Versions.Etcd)
-		if saved, known := etcdops.ParseVersion(snapshot.Version); t.From.Unit.Name != "" && installed && known && !etcdops.RunsDataOf(etcd, saved) {
+func requireVersions(r fullbackup.Rebuild, snapshot nodeops.Snapshot) guard.Rule {
+	return guard.Rule{ID: "backup-versions", Evaluate: checkEachTarget(r, msg.M("guard.backup-versions.pass"), func(t fullbackup.Target, n nodeops.NodeFacts) guard.Result {
+		etcd, installed := nodeops.ParseVersion(n.Versions.Etcd)
+		if saved, known := nodeops.ParseVersion(snapshot.Version); t.From.Unit.Name != "" && installed && known && !nodeops.RunsDataOf(etcd, saved) {
 			return guard.Block(msg.M("guard.backup-versions.etcd", "node", t.Node, "installed", etcd.String(), "saved", snapshot.Version))
 		}
-		kubelet, installed := etcdops.ParseVersion(t.Survey.Kubelet)
-		api, known := t.From.Version(etcdops.APIServerName)
+		kubelet, installed := nodeops.ParseVersion(t.Survey.Kubelet)
+		api, known := t.From.Version(nodeops.APIServerName)
 		switch skew := api.Minor - kubelet.Minor; {
 		case !t.From.HasPods():
 		case !installed || !known:
@@ -232,7 +233,7 @@ func requireVersions(r fullbackup.Rebuild, snapshot etcdops.Snapshot) guard.Rule
 
 // checkImages warns of the images that the run has to pull.
 func checkImages(r fullbackup.Rebuild) guard.Rule {
-	return guard.Rule{ID: "images", Evaluate: checkEachTarget(r, msg.M("guard.images.pass"), func(t fullbackup.Target, _ etcdops.NodeFacts) guard.Result {
+	return guard.Rule{ID: "images", Evaluate: checkEachTarget(r, msg.M("guard.images.pass"), func(t fullbackup.Target, _ nodeops.NodeFacts) guard.Result {
 		if len(t.Survey.MissingImages) > 0 {
 			return guard.Warn(msg.M("guard.images.missing", "node", t.Node, "images", t.Survey.MissingImages))
 		}
@@ -242,7 +243,7 @@ func checkImages(r fullbackup.Rebuild) guard.Rule {
 
 // requireHostnames blocks on a host name for which the kubelet has no certificate.
 func requireHostnames(r fullbackup.Rebuild) guard.Rule {
-	return guard.Rule{ID: "hostnames", Evaluate: checkEachTarget(r, msg.M("guard.hostnames.pass"), func(t fullbackup.Target, n etcdops.NodeFacts) guard.Result {
+	return guard.Rule{ID: "hostnames", Evaluate: checkEachTarget(r, msg.M("guard.hostnames.pass"), func(t fullbackup.Target, n nodeops.NodeFacts) guard.Result {
 		if want := t.From.Hostname; want != "" && !strings.EqualFold(want, n.Host.Hostname) {
 			return guard.Block(msg.M("guard.hostnames.other", "node", t.Node, "has", n.Host.Hostname, "want", want))
 		}
@@ -253,7 +254,7 @@ func requireHostnames(r fullbackup.Rebuild) guard.Rule {
 // requireAddresses blocks on a node that lacks its old address, which is in its certificates, in the kubeconfigs and in
 // Kubernetes' own objects. An address that was only advertised may be translated on the way, so that is overridable.
 func requireAddresses(r fullbackup.Rebuild) guard.Rule {
-	return guard.Rule{ID: "addresses", Evaluate: checkEachTarget(r, msg.M("guard.addresses.pass"), func(t fullbackup.Target, n etcdops.NodeFacts) guard.Result {
+	return guard.Rule{ID: "addresses", Evaluate: checkEachTarget(r, msg.M("guard.addresses.pass"), func(t fullbackup.Target, n nodeops.NodeFacts) guard.Result {
 		if len(n.Host.Addresses) == 0 {
 			return guard.Warn(msg.M("guard.addresses.unknown", "node", t.Node))
 		}
@@ -277,8 +278,8 @@ func requireAddresses(r fullbackup.Rebuild) guard.Rule {
 }
 
 // formatAddAddress returns the command that adds an address to the interface through which the node was reached.
-func formatAddAddress(n etcdops.NodeFacts, ip string) string {
-	own := n.Host.Addresses[max(0, slices.IndexFunc(n.Host.Addresses, func(a etcdops.AddressFacts) bool { return a.IP == n.Address }))]
+func formatAddAddress(n nodeops.NodeFacts, ip string) string {
+	own := n.Host.Addresses[max(0, slices.IndexFunc(n.Host.Addresses, func(a nodeops.AddressFacts) bool { return a.IP == n.Address }))]
 	if own.Bits > 0 {
 		ip += "/" + strconv.Itoa(own.Bits)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/guardtest"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -17,7 +18,7 @@ import (
 type blankSite struct {
 	etcdops.Facts
 	fullbackup.Rebuild
-	helper etcdops.NodeFacts
+	helper nodeops.NodeFacts
 	gone   []string
 }
 
@@ -26,22 +27,22 @@ const ownPeer, otherPeer = "https://10.0.0.1:2380", "https://10.0.0.2:2380"
 func newBlankSite() *blankSite {
 	from := fullbackup.Node{
 		Name: "m1", Hostname: "m1", Hosts: []string{"10.0.0.1"}, Listens: []string{"10.0.0.1"},
-		Images: map[string]string{"etcd": "r/etcd:3.6.4-0", etcdops.APIServerName: "r/kube-apiserver:v1.34.3"},
+		Images: map[string]string{"etcd": "r/etcd:3.6.4-0", nodeops.APIServerName: "r/kube-apiserver:v1.34.3"},
 		Etcd:   map[string]string{"ETCD_INITIAL_ADVERTISE_PEER_URLS": ownPeer, "ETCD_LISTEN_PEER_URLS": ownPeer},
 	}
 	s := &blankSite{Rebuild: fullbackup.Rebuild{
 		Backup: fullbackup.Backup{Nodes: []fullbackup.Node{from}}, PeerURLs: []string{ownPeer},
 		Targets: []fullbackup.Target{{Node: "m1", From: from, Survey: fullbackup.Survey{Kubelet: "v1.34.1", HasCrictl: true}}},
 	}}
-	s.CollectedAt, s.Facts.Nodes = time.Now(), []etcdops.NodeFacts{blankNode("m1", "10.0.0.1")}
+	s.CollectedAt, s.Facts.Nodes = time.Now(), []nodeops.NodeFacts{blankNode("m1", "10.0.0.1")}
 	return s
 }
 
-func blankNode(name, ip string) etcdops.NodeFacts {
-	return etcdops.NodeFacts{Node: name, Address: ip, Reachable: true, Host: etcdops.HostFacts{Hostname: name, Addresses: []etcdops.AddressFacts{{IP: ip, Bits: 24, Device: "eth0"}}}}
+func blankNode(name, ip string) nodeops.NodeFacts {
+	return nodeops.NodeFacts{Node: name, Address: ip, Reachable: true, Host: nodeops.HostFacts{Hostname: name, Addresses: []nodeops.AddressFacts{{IP: ip, Bits: 24, Device: "eth0"}}}}
 }
 
-func (s *blankSite) node() *etcdops.NodeFacts   { return &s.Facts.Nodes[0] }
+func (s *blankSite) node() *nodeops.NodeFacts   { return &s.Facts.Nodes[0] }
 func (s *blankSite) from() *fullbackup.Node     { return &s.Targets[0].From }
 func (s *blankSite) survey() *fullbackup.Survey { return &s.Targets[0].Survey }
 func (s *blankSite) addMember()                 { s.PeerURLs = append(s.PeerURLs, otherPeer) }
@@ -53,8 +54,8 @@ func (s *blankSite) useName(resolved ...string) {
 
 func (s *blankSite) installPackage() {
 	n := s.node()
-	n.Platform, n.Env.Values = etcdops.PlatformSystemd, map[string]string{"ETCD_DATA_DIR": "/var/lib/etcd/default"}
-	n.Service = etcdops.ServiceFacts{Name: "etcd.service", State: etcdops.ServiceStopped, Enabled: "enabled"}
+	n.Platform, n.Env.Values = nodeops.PlatformSystemd, map[string]string{"ETCD_DATA_DIR": "/var/lib/etcd/default"}
+	n.Service = nodeops.ServiceFacts{Name: "etcd.service", State: nodeops.ServiceStopped, Enabled: "enabled"}
 }
 
 type blankCases = []guardtest.Case[blankSite]
@@ -81,7 +82,7 @@ var rebuildGuardTable = []guardtest.Row[blankSite]{
 		blankWarns("a file is left out", "full-backup.skipped", func(s *blankSite) { s.from().Skipped = []string{"/root/x"} }),
 	}},
 	{Func: "requireBlank", ID: "nodes-blank", Rule: func(*blankSite) guard.Rule { return requireBlank([]string{"m1"}) }, Cases: blankCases{
-		blankRefuses("a process", "nodes-blank.runs", func(s *blankSite) { s.node().Running = []etcdops.ProcessFacts{{PID: 7}} }),
+		blankRefuses("a process", "nodes-blank.runs", func(s *blankSite) { s.node().Running = []nodeops.ProcessFacts{{PID: 7}} }),
 		blankRefuses("a WAL", "nodes-blank.data", func(s *blankSite) { s.node().WAL.HasWAL = true }),
 		blankRefuses("the package's etcd", "nodes-blank.package", func(s *blankSite) { s.installPackage(); s.node().WAL.HasWAL = true }),
 		blankPasses("the package's unit", "nodes-blank.pass", (*blankSite).installPackage),
@@ -90,7 +91,7 @@ var rebuildGuardTable = []guardtest.Row[blankSite]{
 	}},
 	{Func: "requireUnused", ID: "node-unused", Rule: bindRebuild(requireUnused), Cases: blankCases{
 		blankRefuses("files in the WAL directory", "node-unused.dir", func(s *blankSite) { s.survey().WAL.Exists = true }),
-		blankPasses("an empty mount", "node-unused.pass", func(s *blankSite) { s.survey().Data = etcdops.DirFacts{Exists: true, Empty: true} }),
+		blankPasses("an empty mount", "node-unused.pass", func(s *blankSite) { s.survey().Data = nodeops.DirFacts{Exists: true, Empty: true} }),
 		blankRefuses("the peer port", "node-unused.port", func(s *blankSite) { s.survey().Ports = []string{"22", "2380"} }),
 		blankRefuses("the package's unit beside a pod", "node-unused.unit", (*blankSite).installPackage),
 		blankPasses("the package's unit is the backup's", "node-unused.pass", func(s *blankSite) { s.installPackage(); s.from().Unit.Name = "etcd.service" }),
@@ -104,7 +105,7 @@ var rebuildGuardTable = []guardtest.Row[blankSite]{
 		blankWarns("a blank node has its address", "old-members-gone.left-out", func(s *blankSite) { s.addMember(); s.Facts.Nodes = append(s.Facts.Nodes, blankNode("m2", "10.0.0.2")) }),
 		blankPasses("it is declared lost", "old-members-gone.pass", func(s *blankSite) {
 			s.addMember()
-			s.Facts.Nodes, s.gone = append(s.Facts.Nodes, etcdops.NodeFacts{Node: "m2", Address: "10.0.0.2"}), []string{"m2"}
+			s.Facts.Nodes, s.gone = append(s.Facts.Nodes, nodeops.NodeFacts{Node: "m2", Address: "10.0.0.2"}), []string{"m2"}
 		}),
 	}},
 	{Func: "requireSameCluster", ID: "backup-current", Rule: func(s *blankSite) guard.Rule { return requireSameCluster(s.Rebuild, s.helper) }, Cases: blankCases{
@@ -122,12 +123,12 @@ var rebuildGuardTable = []guardtest.Row[blankSite]{
 		blankPasses("only etcd", "packages.pass", func(s *blankSite) { s.from().Images, *s.survey() = nil, fullbackup.Survey{Pods: -1} }),
 	}},
 	{Func: "requireVersions", ID: "backup-versions", Rule: func(s *blankSite) guard.Rule {
-		return requireVersions(s.Rebuild, etcdops.Snapshot{Version: "3.6.0"})
+		return requireVersions(s.Rebuild, nodeops.Snapshot{Version: "3.6.0"})
 	}, Cases: blankCases{
 		blankRefuses("an older etcd", "backup-versions.etcd", func(s *blankSite) { s.from().Unit.Name, s.node().Versions.Etcd = "etcd.service", "3.5.20" }),
 		blankAsks("a newer kubelet", "backup-versions.kubelet", func(s *blankSite) { s.survey().Kubelet = "v1.35.0" }),
 		blankAsks("an old kubelet", "backup-versions.kubelet", func(s *blankSite) { s.survey().Kubelet = "v1.30.0" }),
-		blankWarns("an image without a tag", "backup-versions.unknown", func(s *blankSite) { s.from().Images[etcdops.APIServerName] = "r/api@sha256:12" }),
+		blankWarns("an image without a tag", "backup-versions.unknown", func(s *blankSite) { s.from().Images[nodeops.APIServerName] = "r/api@sha256:12" }),
 	}},
 	{Func: "checkImages", ID: "images", Rule: bindRebuild(checkImages), Cases: blankCases{
 		blankWarns("one is missing", "images.missing", func(s *blankSite) { s.survey().MissingImages = []string{"r/etcd:3.6.4-0"} }),

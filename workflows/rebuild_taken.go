@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
@@ -51,7 +52,7 @@ func PlanResume(ctx context.Context, site Site, p engine.Plan, state engine.Stat
 }
 
 // newTakenPlanner returns the planner of a rebuild from another machine, or of its rollback, on this machine's backup.
-func newTakenPlanner(ctx context.Context, site Site, f etcdops.Facts, s Stored, r Request) (*planner, error) {
+func newTakenPlanner(ctx context.Context, site Site, f etcdops.Facts, s planning.Stored, r planning.Request) (*planner, error) {
 	local, can := site.(backupSite)
 	if !can {
 		return nil, fmt.Errorf("looking for the backup: %w", errors.ErrUnsupported)
@@ -69,13 +70,13 @@ func newTakenPlanner(ctx context.Context, site Site, f etcdops.Facts, s Stored, 
 // relocateBackup returns what a run stores, with the backup as it is in the first directory that has it: the one that
 // the run names, or one of dirs. A copy that another user could have written is passed over, because they could have
 // written the run too.
-func relocateBackup(ctx context.Context, site Site, f etcdops.Facts, s Stored, dirs []string) (Stored, error) {
-	was := planning.NewInput(s, Request{}).Rebuild
+func relocateBackup(ctx context.Context, site Site, f etcdops.Facts, s planning.Stored, dirs []string) (planning.Stored, error) {
+	was := planning.NewInput(s, planning.Request{}).Rebuild
 	expected := was.Backup.Snapshot
 	why := msg.M("rebuild.taken.absent", "name", filepath.Base(expected), "dir", filepath.Dir(expected))
 	for _, dir := range append([]string{filepath.Dir(expected)}, dirs...) {
 		r, found := was.Relocate(dir, listRoots(f)...)
-		var snapshots []etcdops.Snapshot
+		var snapshots []nodeops.Snapshot
 		if found && s.Undone == nil { // A rollback does not read the snapshot.
 			snapshots, found = inspectCopy(ctx, site, f, s.Snapshots, r.Backup.Snapshot)
 		}
@@ -98,7 +99,7 @@ func relocateBackup(ctx context.Context, site Site, f etcdops.Facts, s Stored, d
 }
 
 // inspectCopy inspects a file of this machine, and reports whether it is the one snapshot that a run names.
-func inspectCopy(ctx context.Context, site Site, f etcdops.Facts, named []etcdops.Snapshot, file string) ([]etcdops.Snapshot, bool) {
+func inspectCopy(ctx context.Context, site Site, f etcdops.Facts, named []nodeops.Snapshot, file string) ([]nodeops.Snapshot, bool) {
 	if len(named) != 1 || !isFile(file) {
 		return nil, false
 	}
@@ -106,7 +107,7 @@ func inspectCopy(ctx context.Context, site Site, f etcdops.Facts, named []etcdop
 		file += "#" + named[0].Member
 	}
 	found, err := site.Inspect(ctx, f, etcdops.LocalNode, file, nil)
-	return []etcdops.Snapshot{found}, err == nil && found.Error == "" && found.SHA256 == named[0].SHA256
+	return []nodeops.Snapshot{found}, err == nil && found.Error == "" && found.SHA256 == named[0].SHA256
 }
 
 func isFile(path string) bool {
@@ -114,13 +115,13 @@ func isFile(path string) bool {
 	return err == nil && info.Mode().IsRegular()
 }
 
-func isShared(r fullbackup.Rebuild, snapshots []etcdops.Snapshot) bool {
+func isShared(r fullbackup.Rebuild, snapshots []nodeops.Snapshot) bool {
 	return slices.ContainsFunc(r.Targets, func(t fullbackup.Target) bool { return t.From.Shared }) ||
-		slices.ContainsFunc(snapshots, func(s etcdops.Snapshot) bool { return s.Doubt.Reason != "" })
+		slices.ContainsFunc(snapshots, func(s nodeops.Snapshot) bool { return s.Doubt.Reason != "" })
 }
 
 // withRebuild replaces the rebuild that a run stores, or that a rollback takes back.
-func withRebuild(s Stored, r fullbackup.Rebuild) Stored {
+func withRebuild(s planning.Stored, r fullbackup.Rebuild) planning.Stored {
 	if s.Undone == nil {
 		s.Rebuild = &r
 		return s
@@ -141,7 +142,7 @@ func (r *resurvey) listMissing(in *planning.Input) []string {
 
 // rewindTarget takes from the facts of a rebuilt node what it did not have before the run, and has got with its files
 // and images.
-func rewindTarget(now, was etcdops.NodeFacts) etcdops.NodeFacts {
+func rewindTarget(now, was nodeops.NodeFacts) nodeops.NodeFacts {
 	if was.Versions.EtcdctlPath == "" {
 		now.Versions.Etcdctl, now.Versions.EtcdctlPath = "", ""
 	}

@@ -10,13 +10,15 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // takenRebuild is the rebuild of one node, as it is stored and as the node is once it has its files.
 type takenRebuild struct {
-	stored  Stored
-	request Request
+	stored  planning.Stored
+	request planning.Request
 	now     etcdops.Facts
 	again   resurvey
 }
@@ -25,12 +27,12 @@ func newTakenRebuild(inPod bool) takenRebuild {
 	now, _ := factsOf(1)
 	blank, n := now, &now.Nodes[0]
 	from := fullbackup.Node{Etcd: n.Env.Values, BundleSHA256: strings.Repeat("c", 64), BundleBytes: 1 << 12}
-	was := fullbackup.Survey{Data: etcdops.DirFacts{Path: n.Data.Path, Real: "/data/etcd", Exists: true, Empty: true}}
-	blank.Members, blank.Nodes = nil, []etcdops.NodeFacts{{Node: n.Node, Address: n.Address, Reachable: true, Platform: etcdops.PlatformNone, Host: n.Host}}
+	was := fullbackup.Survey{Data: nodeops.DirFacts{Path: n.Data.Path, Real: "/data/etcd", Exists: true, Empty: true}}
+	blank.Members, blank.Nodes = nil, []nodeops.NodeFacts{{Node: n.Node, Address: n.Address, Reachable: true, Platform: nodeops.PlatformNone, Host: n.Host}}
 	if inPod {
-		from.Images = map[string]string{"etcd": "r/etcd:3.7.3-0", etcdops.APIServerName: "r/kube-apiserver:v1.34.3"}
+		from.Images = map[string]string{"etcd": "r/etcd:3.7.3-0", nodeops.APIServerName: "r/kube-apiserver:v1.34.3"}
 		was.Etcdutl, was.EtcdutlVersion, was.MissingImages = "/layers/etcdutl", "3.7.3", []string{"r/kube-apiserver:v1.34.3"}
-		n.Platform, n.APIEtcd = etcdops.PlatformKubeadm, []string{"https://127.0.0.1:2379"}
+		n.Platform, n.APIEtcd = nodeops.PlatformKubeadm, []string{"https://127.0.0.1:2379"}
 	} else {
 		from.Unit = fullbackup.Unit{Name: "etcd.service", EnvFile: n.Env.Path, User: "etcd"}
 		blank.Nodes[0].Versions = n.Versions
@@ -38,11 +40,11 @@ func newTakenRebuild(inPod bool) takenRebuild {
 	is := was
 	is.MissingImages, is.KubeletEnabled, is.Data.Empty = nil, true, false
 	return takenRebuild{
-		stored: Stored{
-			Facts: blank, Snapshots: []etcdops.Snapshot{goodSnapshot(etcdops.LocalNode)},
+		stored: planning.Stored{
+			Facts: blank, Snapshots: []nodeops.Snapshot{goodSnapshot(etcdops.LocalNode)},
 			Rebuild: &fullbackup.Rebuild{Targets: []fullbackup.Target{{Node: n.Node, From: from, Survey: was}}},
 		},
-		request: Request{Procedure: etcdops.ProcedureRebuild, Tag: "20261103-140314"},
+		request: planning.Request{Procedure: nodeops.ProcedureRebuild, Tag: "20261103-140314"},
 		now:     now, again: resurvey{[]fullbackup.Target{{Node: n.Node, From: from, Survey: is}}},
 	}
 }
@@ -50,7 +52,7 @@ func newTakenRebuild(inPod bool) takenRebuild {
 // rollBack returns the rollback of the entire run.
 func (c takenRebuild) rollBack() takenRebuild {
 	pl := newPlanner(nil, c.stored, c.request)
-	u := &Undone{Request: c.request, Facts: pl.In.Facts, Rebuild: c.stored.Rebuild}
+	u := &planning.Undone{Request: c.request, Facts: pl.In.Facts, Rebuild: c.stored.Rebuild}
 	pl.outline = func(d *draft) {
 		for _, stage := range d.stages {
 			for _, step := range stage.Steps {
@@ -59,11 +61,11 @@ func (c takenRebuild) rollBack() takenRebuild {
 		}
 	}
 	build(pl)
-	c.stored, c.request = Stored{Facts: c.now, Undone: u}, Request{Procedure: etcdops.ProcedureRollback, Tag: "20261103-150000"}
+	c.stored, c.request = planning.Stored{Facts: c.now, Undone: u}, planning.Request{Procedure: nodeops.ProcedureRollback, Tag: "20261103-150000"}
 	return c
 }
 
-func (c takenRebuild) compare(s Stored) msg.Msg {
+func (c takenRebuild) compare(s planning.Stored) msg.Msg {
 	return planComparison{in: newPlanner(nil, s, c.request).In, resurvey: &c.again}.unlike(c.now, nil)
 }
 
@@ -88,7 +90,7 @@ func TestNoStoredFactOfARebuildReachesACommandUncompared(t *testing.T) {
 			if !strings.Contains(words.String(), one.value) || notCompared.MatchString(one.where) || fromOwnBackup.MatchString(one.where) {
 				continue
 			}
-			var changed Stored
+			var changed planning.Stored
 			one.set(one.value + "x")
 			err := json.Unmarshal(encoded(t, tree), &changed)
 			if one.set(one.value); err != nil {

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func TestPackagedNodeBesideQuorumIsLedToRebuild(t *testing.T) {
@@ -11,9 +12,9 @@ func TestPackagedNodeBesideQuorumIsLedToRebuild(t *testing.T) {
 		f, v := factsOf(3)
 		down(&f, &v, 1, brokenDB)
 		n := &f.Nodes[1]
-		n.Platform, n.Service.State, n.Env.Values = etcdops.PlatformSystemd, etcdops.ServiceStopped, map[string]string{"ETCD_DATA_DIR": n.Data.Path}
+		n.Platform, n.Service.State, n.Env.Values = nodeops.PlatformSystemd, nodeops.ServiceStopped, map[string]string{"ETCD_DATA_DIR": n.Data.Path}
 		n.Data.HasMember, n.WAL.HasWAL = hasData, hasData
-		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureRejoin, Nodes: []string{n.Node}}
+		v.Recommended = etcdops.Recommendation{Procedure: nodeops.ProcedureRejoin, Nodes: []string{n.Node}}
 		if got, _ := Advise(f, v, nil); got.Recommended.Why.ID != want {
 			t.Errorf("the advice is %+v, want %s", got.Recommended, want)
 		}

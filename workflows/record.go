@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
 )
@@ -27,9 +29,9 @@ func (o Opened) RecordRestore(state engine.State) (r etcdops.RestoreRecord) {
 	}
 	for _, n := range in.Facts.Nodes {
 		if urls := in.ReaddressedEnv(n.Node).PeerURLs(); len(urls) > 0 {
-			r.Founded = append(r.Founded, etcdops.FounderID(urls, in.RestoredToken()))
+			r.Founded = append(r.Founded, etcdconf.FounderID(urls, in.RestoredToken()))
 		}
-		r.Served = r.Served || state.Step(planning.StepID(StepWait, n.Node)).Status == engine.StatusDone
+		r.Served = r.Served || state.Step(planning.StepID(planning.StepWait, n.Node)).Status == engine.StatusDone
 	}
 	for _, m := range o.Before.Facts.Members {
 		r.Replaced = appendID(r.Replaced, m.ID)
@@ -68,7 +70,7 @@ func describeRestored(in *planning.Input, replaced []string) etcdops.RestoredSou
 	if len(in.Snapshots) > 0 {
 		return etcdops.RestoredSource{Members: in.Snapshots[0].MemberIDs, At: in.Snapshots[0].Time()}
 	}
-	if in.Request.Procedure == etcdops.ProcedurePractice {
+	if in.Request.Procedure == nodeops.ProcedurePractice {
 		return etcdops.RestoredSource{Members: replaced}
 	}
 	n, _ := in.SalvageSource()

@@ -7,6 +7,9 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/stepkit"
 )
 
 // TestUnsafeRequestsAreBlocked asks for what each guard is there to forbid.
@@ -16,7 +19,7 @@ func TestUnsafeRequestsAreBlocked(t *testing.T) {
 		name  string
 		n     int
 		spoil func(f *etcdops.Facts, v *etcdops.Verdict)
-		r     Request
+		r     planning.Request
 		final string // guard that blocks without override
 		typed string // guard that blocks until its phrase is typed
 	}{
@@ -30,7 +33,7 @@ func TestUnsafeRequestsAreBlocked(t *testing.T) {
 		}, rejoinOf("master-2"), "quorum-holds-remove", ""},
 		{"rejoin while another member is joining", 3, func(f *etcdops.Facts, v *etcdops.Verdict) {
 			down(f, v, 1, brokenDB)
-			f.Members = append(f.Members, etcdops.Member{ID: "ff", PeerURLs: []string{"https://10.0.0.9:2380"}})
+			f.Members = append(f.Members, nodeops.Member{ID: "ff", PeerURLs: []string{"https://10.0.0.9:2380"}})
 		}, rejoinOf("master-2"), "one-at-a-time", ""},
 		{"rejoin while the certificate is the cause", 3, func(f *etcdops.Facts, v *etcdops.Verdict) {
 			down(f, v, 1, outside)
@@ -52,13 +55,13 @@ func TestUnsafeRequestsAreBlocked(t *testing.T) {
 		{"restore beside a second manifest of the scheduler", 3, func(f *etcdops.Facts, v *etcdops.Verdict) {
 			loseAll(f, v)
 			besideAPI(f)
-			f.Nodes[2].Plane = []etcdops.PlaneFacts{{Name: "kube-scheduler", Rival: "/etc/kubernetes/manifests/kube-scheduler.yaml.bak"}}
+			f.Nodes[2].Plane = []nodeops.PlaneFacts{{Name: "kube-scheduler", Rival: "/etc/kubernetes/manifests/kube-scheduler.yaml.bak"}}
 		}, restoreFrom("master-1"), "reconciler", ""},
 		{"rejoin with an etcdctl that somebody else than root can replace", 3, func(f *etcdops.Facts, v *etcdops.Verdict) {
 			down(f, v, 1, brokenDB)
 			for i := range f.Nodes {
 				f.Nodes[i].Versions.Etcdctl, f.Nodes[i].Versions.EtcdctlPath = "", ""
-				f.Nodes[i].Versions.Refused = []etcdops.ToolDoubt{{Tool: "etcdctl", Reason: "owner", Who: "bin", Path: "/opt/etcd"}}
+				f.Nodes[i].Versions.Refused = []nodeops.ToolDoubt{{Tool: "etcdctl", Reason: "owner", Who: "bin", Path: "/opt/etcd"}}
 			}
 		}, rejoinOf("master-2"), "tools", ""},
 		{"data directory /", 3, func(f *etcdops.Facts, v *etcdops.Verdict) {
@@ -95,7 +98,7 @@ func TestUnsafeRequestsAreBlocked(t *testing.T) {
 		}, rejoinOf("master-2"), "env-effect", ""},
 		{"an expired certificate on the node", 3, func(f *etcdops.Facts, v *etcdops.Verdict) {
 			down(f, v, 1, brokenDB)
-			f.Nodes[1].Certs = []etcdops.CertFacts{{Path: "/x.pem", NotAfter: f.CollectedAt.AddDate(0, 0, -1)}}
+			f.Nodes[1].Certs = []nodeops.CertFacts{{Path: "/x.pem", NotAfter: f.CollectedAt.AddDate(0, 0, -1)}}
 			*v = diagnosis.Diagnose(*f)
 		}, rejoinOf("master-2"), "certs-valid", ""},
 		{"restart of a healthy member", 3, nil, restartOf("master-1"), "member-down", ""},
@@ -147,14 +150,14 @@ func TestUnsafeRequestsAreBlocked(t *testing.T) {
 			n.Endpoint.PeerAnswers, n.Endpoint.ClusterID = true, "c2"
 		}, restoreFrom("master-1"), "same-cluster", ""},
 		{"restart of a machine that was set up again", 3, loseToNewMachines, restartOf("master-2"), "startable", ""},
-		{"salvage while quorum holds", 3, nil, Request{Procedure: etcdops.ProcedureSalvage}, "survivor", ""},
+		{"salvage while quorum holds", 3, nil, planning.Request{Procedure: nodeops.ProcedureSalvage}, "survivor", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			f, v := factsOf(c.n)
 			if c.spoil != nil {
 				c.spoil(&f, &v)
 			}
-			p := mustBuild(t, noSite{found: []etcdops.Snapshot{goodSnapshot("master-1")}}, f, v, c.r)
+			p := mustBuild(t, noSite{found: []nodeops.Snapshot{goodSnapshot("master-1")}}, f, v, c.r)
 			final, typed := blocks(p)
 			if c.final != "" && !slices.Contains(final, c.final) {
 				t.Errorf("%s does not block for good; blocks are %v and %v", c.final, final, typed)
@@ -171,15 +174,15 @@ func TestUnsafeRequestsAreBlocked(t *testing.T) {
 
 // loseToNewMachines: two of three masters of a kubeadm cluster were installed anew.
 func loseToNewMachines(f *etcdops.Facts, v *etcdops.Verdict) {
-	f.Config.Platform = string(etcdops.PlatformKubeadm)
+	f.Config.Platform = string(nodeops.PlatformKubeadm)
 	for i := range f.Nodes {
-		f.Nodes[i].Platform = etcdops.PlatformKubeadm
+		f.Nodes[i].Platform = nodeops.PlatformKubeadm
 	}
 	for i := range f.Nodes[1:] {
 		n := &f.Nodes[i+1]
-		*n = etcdops.NodeFacts{
-			Node: n.Node, Reachable: true, Host: n.Host, Platform: etcdops.PlatformNone,
-			Service: etcdops.ServiceFacts{Name: "etcd.service", State: etcdops.ServiceStopped, Missing: true}, Data: etcdops.DirFacts{Path: f.Nodes[0].Env.DataDir()},
+		*n = nodeops.NodeFacts{
+			Node: n.Node, Reachable: true, Host: n.Host, Platform: nodeops.PlatformNone,
+			Service: nodeops.ServiceFacts{Name: "etcd.service", State: nodeops.ServiceStopped, Missing: true}, Data: nodeops.DirFacts{Path: f.Nodes[0].Env.DataDir()},
 		}
 	}
 	e := &f.Nodes[0].Endpoint
@@ -194,14 +197,14 @@ func loseToNewMachines(f *etcdops.Facts, v *etcdops.Verdict) {
 func TestSalvageBesideNewMachines(t *testing.T) {
 	f, v := factsOf(3)
 	loseToNewMachines(&f, &v)
-	if v.Recommended.Procedure != etcdops.ProcedureSalvage {
+	if v.Recommended.Procedure != nodeops.ProcedureSalvage {
 		t.Fatalf("recommended: %+v", v.Recommended)
 	}
-	r := Request{Procedure: v.Recommended.Procedure}
+	r := planning.Request{Procedure: v.Recommended.Procedure}
 	if final, typed := blocks(mustBuild(t, noSite{}, f, v, r)); len(final) > 0 || !slices.Equal(typed, []string{"startable"}) {
 		t.Errorf("%s is blocked by %v, typed %v", r.Procedure, final, typed)
 	}
-	r.Overrides = map[string]string{"startable": OverridePhrase("startable", f.Config.Cluster)}
+	r.Overrides = map[string]string{"startable": stepkit.OverridePhrase("startable", f.Config.Cluster)}
 	p := mustBuild(t, noSite{}, f, v, r)
 	if final, typed := blocks(p); len(final)+len(typed) > 0 || len(p.Stages) == 0 {
 		t.Errorf("with the phrase %s is blocked by %v, typed %v", p.Procedure, final, typed)
@@ -227,21 +230,21 @@ func TestSalvageBesideNewMachines(t *testing.T) {
 func TestRestartBesideASecondManifest(t *testing.T) {
 	for _, c := range []struct {
 		name    string
-		state   etcdops.ServiceState // of etcd on master-2
+		state   nodeops.ServiceState // of etcd on master-2
 		at      int                  // the node with the second manifest
 		part    string
 		blocked bool
 	}{
-		{"its API server goes off", etcdops.ServiceStopped, 1, etcdops.APIServerName, true},
-		{"its API server stays", etcdops.ServiceFailed, 1, etcdops.APIServerName, false},
-		{"another node's", etcdops.ServiceStopped, 0, etcdops.APIServerName, false},
-		{"the scheduler's, which stays", etcdops.ServiceStopped, 1, "kube-scheduler", false},
+		{"its API server goes off", nodeops.ServiceStopped, 1, nodeops.APIServerName, true},
+		{"its API server stays", nodeops.ServiceFailed, 1, nodeops.APIServerName, false},
+		{"another node's", nodeops.ServiceStopped, 0, nodeops.APIServerName, false},
+		{"the scheduler's, which stays", nodeops.ServiceStopped, 1, "kube-scheduler", false},
 	} {
 		f, v := factsOf(3)
 		inPods(&f)
 		down(&f, &v, 1, etcdops.Cause{})
 		f.Nodes[1].Service.State = c.state
-		f.Nodes[c.at].Plane = []etcdops.PlaneFacts{{Name: c.part, Rival: "/etc/kubernetes/manifests/" + c.part + ".yaml.bak"}}
+		f.Nodes[c.at].Plane = []nodeops.PlaneFacts{{Name: c.part, Rival: "/etc/kubernetes/manifests/" + c.part + ".yaml.bak"}}
 		var want []string
 		if c.blocked {
 			want = []string{"reconciler"}
@@ -250,7 +253,7 @@ func TestRestartBesideASecondManifest(t *testing.T) {
 		if final, typed := blocks(p); !slices.Equal(final, want) || len(typed) > 0 {
 			t.Errorf("%s: the plan is blocked by %v, typed %v", c.name, final, typed)
 		}
-		if a := Assess(f, v)[0]; a.Procedure != etcdops.ProcedureRestart || (a.Verdict == Blocked) != c.blocked {
+		if a := Assess(f, v)[0]; a.Procedure != nodeops.ProcedureRestart || (a.Verdict == Blocked) != c.blocked {
 			t.Errorf("%s: %s is assessed as %s: %v", c.name, a.Procedure, a.Verdict, a.Why)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
@@ -25,7 +26,7 @@ import (
 // no return: until then a rollback leaves the member as it was found. Where the
 // member was in no membership to begin with, that point is its addition, which
 // only another removal could take back.
-func rejoin(pl *planner, r Request) (engine.Plan, error) {
+func rejoin(pl *planner, r planning.Request) (engine.Plan, error) {
 	if len(r.Nodes) != 1 {
 		return engine.Plan{}, badRequest(msg.M("request.rejoin"))
 	}
@@ -35,7 +36,7 @@ func rejoin(pl *planner, r Request) (engine.Plan, error) {
 	node := r.Nodes[0]
 	label := pl.In.Label(node)
 	p := newPlan(pl, r, msg.M("rejoin.title", "member", label, "node", node))
-	p.Estimate(Estimate(etcdops.ProcedureRejoin, 1))
+	p.Estimate(Estimate(nodeops.ProcedureRejoin, 1))
 	p.Kept(msg.M("rejoin.kept", "aside", pl.In.AsidePath(node)))
 	p.WayBack(msg.M("rejoin.way-back"))
 	p.Guards(rejoinGuards(pl.In, node)...)
@@ -61,7 +62,7 @@ func rejoin(pl *planner, r Request) (engine.Plan, error) {
 }
 
 // addMemberAgain lists the stages that follow the stop of a node's member.
-func (pl *planner) addMemberAgain(p *draft, helper etcdops.NodeFacts, node string) {
+func (pl *planner) addMemberAgain(p *draft, helper nodeops.NodeFacts, node string) {
 	label := pl.In.Label(node)
 	if m, listed := pl.In.Facts.MemberOf(node); listed {
 		p.NoReturn("remove", msg.M("rejoin.no-return", "member", label))
@@ -117,7 +118,7 @@ func rejoinGuards(in *planning.Input, node string) []guard.Rule {
 
 // leaderDB is what a joining member will receive: the size of the largest
 // database among those that answer, in bytes.
-func leaderDB(f etcdops.Facts, _ etcdops.NodeFacts) int64 {
+func leaderDB(f etcdops.Facts, _ nodeops.NodeFacts) int64 {
 	size := int64(0)
 	for _, n := range f.Nodes {
 		size = max(size, n.Endpoint.DBSize)
@@ -128,7 +129,7 @@ func leaderDB(f etcdops.Facts, _ etcdops.NodeFacts) int64 {
 // alarmedAlone reports whether the member of a node, and no other one, has raised an
 // alarm.
 func alarmedAlone(in *planning.Input, node string) bool {
-	return len(in.Node(node).Endpoint.Alarms) > 0 && !slices.ContainsFunc(in.Facts.Nodes, func(n etcdops.NodeFacts) bool {
+	return len(in.Node(node).Endpoint.Alarms) > 0 && !slices.ContainsFunc(in.Facts.Nodes, func(n nodeops.NodeFacts) bool {
 		return n.Node != node && len(n.Endpoint.Alarms) > 0
 	})
 }

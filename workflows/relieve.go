@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -28,13 +29,13 @@ import (
 // It never touches etcd's data, snapshots, what earlier runs set aside, and container
 // images: nobody knows here whether a registry can be reached that has them. Of all these
 // the diagnosis names the sizes and the commands.
-func relieve(pl *planner, r Request) (engine.Plan, error) {
+func relieve(pl *planner, r planning.Request) (engine.Plan, error) {
 	relief := relieveSteps{pl.Builder}
 	if len(r.Nodes) == 0 {
 		return engine.Plan{}, badRequest(msg.M("request.relieve"))
 	}
 	p := newPlan(pl, r, reliefTitle(pl.In, r.Nodes))
-	p.Estimate(Estimate(etcdops.ProcedureRelieve, len(r.Nodes)))
+	p.Estimate(Estimate(nodeops.ProcedureRelieve, len(r.Nodes)))
 	p.Kept(msg.M("relieve.kept"))
 	down := endedOn(pl.In, r.Nodes)
 	p.Guards(relieveGuards(pl.In, r.Nodes)...)
@@ -55,7 +56,7 @@ func relieve(pl *planner, r Request) (engine.Plan, error) {
 		}
 	}
 	p.Stage("clock", msg.M("relieve.stage.clock"), clocks...)
-	switch days := etcdops.KeepJournalDays; {
+	switch days := nodeops.KeepJournalDays; {
 	case packages && journal:
 		p.NoReturn("room", msg.M("relieve.no-return", "days", days))
 	case journal:
@@ -115,7 +116,7 @@ func endedOn(in *planning.Input, nodes []string) []string {
 // ailing gives the nodes with a full disk or a wrong clock: those of the recommendation
 // where it is about them.
 func ailing(f etcdops.Facts, v etcdops.Verdict) []string {
-	if v.Recommended.Procedure == etcdops.ProcedureRelieve {
+	if v.Recommended.Procedure == nodeops.ProcedureRelieve {
 		return v.Recommended.Nodes
 	}
 	return slices.DeleteFunc(query.NodeNames(f), func(node string) bool {
@@ -133,18 +134,18 @@ const (
 // emptyCache has the package manager forget the packages that are installed already.
 func (sb relieveSteps) emptyCache(node string) engine.Step {
 	c, err := sb.Host(node).EmptyPackageCache()
-	return sb.freeSpace(node, "empty-cache", sb.On(node, c, err), etcdops.RoomFacts.HasPackages)
+	return sb.freeSpace(node, "empty-cache", sb.On(node, c, err), nodeops.RoomFacts.HasPackages)
 }
 
 // vacuumJournal has journalctl take away what is older than any incident of now.
 func (sb relieveSteps) vacuumJournal(node string) engine.Step {
 	c, err := sb.Host(node).VacuumJournal()
-	return sb.freeSpace(node, "vacuum-journal", sb.On(node, c, err), etcdops.RoomFacts.HasOldJournal)
+	return sb.freeSpace(node, "vacuum-journal", sb.On(node, c, err), nodeops.RoomFacts.HasOldJournal)
 }
 
 // freeSpace makes a step of a command that takes something away, and measures how much room
 // that made. It is done when there is nothing left of that kind.
-func (sb relieveSteps) freeSpace(node string, id StepKind, c engine.NodeCommand, left func(etcdops.RoomFacts) bool) engine.Step {
+func (sb relieveSteps) freeSpace(node string, id planning.StepKind, c engine.NodeCommand, left func(nodeops.RoomFacts) bool) engine.Step {
 	dir, _ := sb.In.Node(node).FullDir()
 	look, err := sb.Host(node).SpaceUsed(dir.Actual(), 0)
 	stat, statErr := sb.Host(node).Stat(dir.Actual())
@@ -155,14 +156,14 @@ func (sb relieveSteps) freeSpace(node string, id StepKind, c engine.NodeCommand,
 	}
 	return engine.Step{
 		ID: planning.StepID(id, node), Node: node, Effect: remote.Change,
-		Title: msg.M("step."+string(id)+".title", "node", node), Why: msg.M("step."+string(id)+".why", "days", etcdops.KeepJournalDays),
+		Title: msg.M("step."+string(id)+".title", "node", node), Why: msg.M("step."+string(id)+".why", "days", nodeops.KeepJournalDays),
 		IfItFails: msg.M("step." + string(id) + ".fail"),
 		Commands:  []engine.NodeCommand{c},
 		Checks:    []engine.NodeCommand{sb.On(node, look, err), space},
 		Guards:    sb.GuardIdentity(node),
 		Probe: func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
 			r, err := x.Run(ctx, node, look)
-			return stepkit.DoneIf(!left(etcdops.ParseRoom(r.Stdout, sb.In.Node(node).Root)), err)
+			return stepkit.DoneIf(!left(nodeops.ParseRoom(r.Stdout, sb.In.Node(node).Root)), err)
 		},
 		Do: func(ctx context.Context, x *engine.Exec) error {
 			before, err := free(ctx, x)
@@ -177,7 +178,7 @@ func (sb relieveSteps) freeSpace(node string, id StepKind, c engine.NodeCommand,
 				return err
 			}
 			freed := max(0, after-before)
-			x.Note(msg.M("relieve.freed", "size", etcdops.SizeText(freed)))
+			x.Note(msg.M("relieve.freed", "size", nodeops.SizeText(freed)))
 			return x.Set(sb.freedSlot(string(id), node), strconv.FormatInt(freed, 10))
 		},
 	}
@@ -263,15 +264,15 @@ func (sb relieveSteps) verifyRelief(x *engine.Exec, f etcdops.Facts) []Proof {
 			}
 			lack, freed := msg.Msg{}, []msg.Msg(nil)
 			if now.Tight() || now.TotalBytes == 0 {
-				lack = msg.M("proof.disk-room.lack", "node", node, "free", etcdops.SizeText(now.FreeBytes))
+				lack = msg.M("proof.disk-room.lack", "node", node, "free", nodeops.SizeText(now.FreeBytes))
 			}
 			for _, id := range []string{"empty-cache", "vacuum-journal"} {
 				if v, ok := x.Value(sb.freedSlot(id, node)); ok {
 					size, _ := strconv.ParseInt(v, 10, 64)
-					freed = append(freed, verify.Evidence(node, msg.M("relieve.freed-by."+id, "size", etcdops.SizeText(size))))
+					freed = append(freed, verify.Evidence(node, msg.M("relieve.freed-by."+id, "size", nodeops.SizeText(size))))
 				}
 			}
-			detail := msg.M("proof.disk-room.detail", "node", node, "free", etcdops.SizeText(now.FreeBytes), "before", etcdops.SizeText(was.FreeBytes))
+			detail := msg.M("proof.disk-room.detail", "node", node, "free", nodeops.SizeText(now.FreeBytes), "before", nodeops.SizeText(was.FreeBytes))
 			proofs = append(proofs, verify.New("disk-room", detail, lack, freed))
 		}
 		if sb.In.Facts.Relief(node).Clock {

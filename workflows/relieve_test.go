@@ -10,30 +10,32 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
 )
 
-func relieveOf(nodes ...string) Request {
-	return Request{Procedure: etcdops.ProcedureRelieve, Nodes: nodes}
+func relieveOf(nodes ...string) planning.Request {
+	return planning.Request{Procedure: nodeops.ProcedureRelieve, Nodes: nodes}
 }
 
 // fullDisk fills the file system of a node's data, with 300 MB on it that nobody needs.
 func fullDisk(f *etcdops.Facts, i int) {
 	n := &f.Nodes[i]
 	n.Data.TotalBytes, n.Data.FreeBytes = 20<<30, 0
-	n.Room = etcdops.RoomFacts{
+	n.Room = nodeops.RoomFacts{
 		Looked: true, Mount: "/var", PackageManager: "apt-get", PackageBytes: 200 << 20,
 		JournalDir: "/var/log/journal/0123456789abcdef0123456789abcdef", OldJournalBytes: 100 << 20,
-		Uses: []etcdops.UseFacts{{Kind: etcdops.UseOther, Path: "/var/tmp/dump", Bytes: 15 << 30}},
+		Uses: []nodeops.UseFacts{{Kind: nodeops.UseOther, Path: "/var/tmp/dump", Bytes: 15 << 30}},
 	}
 }
 
 // wrongClock puts a node's clock an hour ahead, with a time service that does not run.
 func wrongClock(f *etcdops.Facts, i int) {
 	f.Nodes[i].Host.SkewMillis = 3600_000
-	f.Nodes[i].Time = etcdops.TimeFacts{Looked: true, Service: "chrony.service", Synchronised: "no"}
+	f.Nodes[i].Time = nodeops.TimeFacts{Looked: true, Service: "chrony.service", Synchronised: "no"}
 }
 
 // TestReliefIsRefused where it would not help, and the refusal says what would.
@@ -53,11 +55,11 @@ func TestReliefIsRefused(t *testing.T) {
 		}, "inodes"},
 		"nobody looked": {func(f *etcdops.Facts) {
 			fullDisk(f, 1)
-			f.Nodes[1].Room = etcdops.RoomFacts{Error: "timeout"}
+			f.Nodes[1].Room = nodeops.RoomFacts{Error: "timeout"}
 		}, "du"},
 		"no time service": {func(f *etcdops.Facts) {
 			wrongClock(f, 1)
-			f.Nodes[1].Time = etcdops.TimeFacts{Looked: true}
+			f.Nodes[1].Time = nodeops.TimeFacts{Looked: true}
 		}, "install chrony"},
 		"synchronised": {func(f *etcdops.Facts) {
 			wrongClock(f, 1)
@@ -98,7 +100,7 @@ func TestAWrongClockSparesTheJournal(t *testing.T) {
 // TestReliefIsOfferedWhereSomethingAils: elsewhere it is not among the ways to choose from.
 func TestReliefIsOfferedWhereSomethingAils(t *testing.T) {
 	offered := func(f etcdops.Facts, v etcdops.Verdict) bool {
-		return slices.ContainsFunc(Assess(f, v), func(a Assessed) bool { return a.Procedure == etcdops.ProcedureRelieve })
+		return slices.ContainsFunc(Assess(f, v), func(a Assessed) bool { return a.Procedure == nodeops.ProcedureRelieve })
 	}
 	f, v := factsOf(3)
 	if offered(f, v) {
@@ -158,7 +160,7 @@ func TestReliefRestartsWhenItsWaitEndsWithinAQuery(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, v := factsOf(3)
 		down(&f, &v, 1, etcdops.Cause{})
-		pl := newPlanner(slowStatusSite{}, Stored{Facts: f, Verdict: v}, relieveOf("master-2"))
+		pl := newPlanner(slowStatusSite{}, planning.Stored{Facts: f, Verdict: v}, relieveOf("master-2"))
 		s, restarted := relieveSteps{pl.Builder}.startUnlessUp("master-2"), false
 		s.Guards, s.Verify = nil, func(context.Context, *engine.Exec) error { return nil }
 		s.Do = func(context.Context, *engine.Exec) error { restarted = true; return nil }

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -25,7 +25,7 @@ import (
 // the lost members are taken out of the other members' settings. etcd does not read these
 // while it has data; whoever sets a member up again does. API servers that list the members are
 // told last, one after the other.
-func remove(pl *planner, r Request) (engine.Plan, error) {
+func remove(pl *planner, r planning.Request) (engine.Plan, error) {
 	removal := removeSteps{pl.Builder}
 	if len(r.Nodes) == 0 {
 		return engine.Plan{}, badRequest(msg.M("request.remove"))
@@ -33,7 +33,7 @@ func remove(pl *planner, r Request) (engine.Plan, error) {
 	lost := pl.In.GoneMembers()
 	names := query.MemberLabels(lost)
 	p := newPlan(pl, r, msg.M("remove.title", "n", len(names), "members", names))
-	p.Estimate(Estimate(etcdops.ProcedureRemove, len(r.Nodes)))
+	p.Estimate(Estimate(nodeops.ProcedureRemove, len(r.Nodes)))
 	p.Kept(msg.M("remove.kept", "spare", pl.In.Verdict.Quorum.Spare(), "then", spareWithout(pl.In, lost)))
 	p.WayBack(msg.M("remove.way-back"))
 	p.NoReturn("remove", msg.M("remove.no-return", "members", names))
@@ -72,7 +72,7 @@ func removeGuards(in *planning.Input, nodes []string) []guard.Rule {
 }
 
 // spareWithout is how many more members may fail once some that are down are removed.
-func spareWithout(in *planning.Input, lost []etcdops.Member) int {
+func spareWithout(in *planning.Input, lost []nodeops.Member) int {
 	q := in.Verdict.Quorum
 	for _, m := range lost {
 		if !m.Learner {
@@ -85,7 +85,7 @@ func spareWithout(in *planning.Input, lost []etcdops.Member) int {
 
 // removeLost removes the member of a machine that is gone. What the cluster shows right
 // before decides: a machine that answers by then is not gone.
-func (sb removeSteps) removeLost(helper etcdops.NodeFacts, node string, m etcdops.Member) engine.Step {
+func (sb removeSteps) removeLost(helper nodeops.NodeFacts, node string, m nodeops.Member) engine.Step {
 	s := stepkit.Member(sb).Remove(helper, node, m)
 	s.Why = msg.M("step.remove-lost.why")
 	s.Guards = sb.Guards(guard.RequireGone(node), guard.RequireQuorumAfterRemovals([]string{node}), guard.RequireNoOtherPendingMember(sb.In.Gone()))
@@ -96,7 +96,7 @@ func (sb removeSteps) removeLost(helper etcdops.NodeFacts, node string, m etcdop
 // forgetInSettings takes members out of the list that the other members' settings have, where
 // that is an env file. In a manifest it stays: the kubelet would start etcd anew for a list
 // that etcd does not read.
-func (sb removeSteps) forgetInSettings(lost []etcdops.Member) []engine.Step {
+func (sb removeSteps) forgetInSettings(lost []nodeops.Member) []engine.Step {
 	var steps []engine.Step
 	for _, n := range sb.In.Facts.Nodes {
 		if n.Env.StartsElsewhere() || !n.Reachable || n.Env.Error != "" || n.Platform.Traits().Pods {
@@ -105,7 +105,7 @@ func (sb removeSteps) forgetInSettings(lost []etcdops.Member) []engine.Step {
 		all := strings.Split(n.Env.InitialCluster(), ",")
 		left := slices.DeleteFunc(slices.Clone(all), func(entry string) bool {
 			_, url, _ := strings.Cut(entry, "=")
-			return slices.ContainsFunc(lost, func(m etcdops.Member) bool { return slices.Contains(m.PeerURLs, url) })
+			return slices.ContainsFunc(lost, func(m nodeops.Member) bool { return slices.Contains(m.PeerURLs, url) })
 		})
 		if len(left) == len(all) || len(left) == 0 {
 			continue

@@ -4,11 +4,12 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
-func removalOf(nodes ...string) Request {
-	return Request{Procedure: etcdops.ProcedureRemove, Nodes: nodes}
+func removalOf(nodes ...string) planning.Request {
+	return planning.Request{Procedure: nodeops.ProcedureRemove, Nodes: nodes}
 }
 
 // TestRemoveAsksOfEachMachine: two machines, two phrases, and both are asked again right
@@ -78,7 +79,7 @@ func TestSpare(t *testing.T) {
 	f, v := factsOf(5)
 	silence(&f, &v, 3)
 	silence(&f, &v, 4)
-	pl := newPlanner(nil, Stored{Facts: f, Verdict: v}, Request{})
+	pl := newPlanner(nil, planning.Stored{Facts: f, Verdict: v}, planning.Request{})
 	if now, then := v.Quorum.Spare(), spareWithout(pl.In, f.Members[3:]); now != 0 || then != 1 {
 		t.Errorf("%d may fail now, %d afterwards", now, then)
 	}
@@ -87,11 +88,11 @@ func TestSpare(t *testing.T) {
 // TestSalvageWithoutGoneMachines: what is left founds the new cluster, and nothing of the plan
 // touches, or waits for, the machines that are gone.
 func TestSalvageWithoutGoneMachines(t *testing.T) {
-	for _, r := range []Request{{Procedure: etcdops.ProcedureSalvage}, restoreFrom("master-1")} {
+	for _, r := range []planning.Request{{Procedure: nodeops.ProcedureSalvage}, restoreFrom("master-1")} {
 		f, v := factsOf(3)
 		silence(&f, &v, 1)
 		silence(&f, &v, 2)
-		site := noSite{found: []etcdops.Snapshot{goodSnapshot("master-1")}}
+		site := noSite{found: []nodeops.Snapshot{goodSnapshot("master-1")}}
 		if final, _ := blocks(mustBuild(t, site, f, v, r)); !slices.Contains(final, "hosts-reachable") {
 			t.Errorf("%s beside silent machines of which nobody said anything: %v", r.Procedure, final)
 		}
@@ -109,28 +110,28 @@ func TestSalvageWithoutGoneMachines(t *testing.T) {
 
 // TestGoneIsOffered: the wizard offers what can be done if a machine is gone, behind a phrase.
 func TestGoneIsOffered(t *testing.T) {
-	verdicts := func(gone int) map[etcdops.Procedure]Assessed {
+	verdicts := func(gone int) map[nodeops.Procedure]Assessed {
 		f, v := factsOf(3)
 		for i := range gone {
 			silence(&f, &v, 2-i)
 		}
-		list := map[etcdops.Procedure]Assessed{}
+		list := map[nodeops.Procedure]Assessed{}
 		for _, a := range Assess(f, v) {
 			list[a.Procedure] = a
 		}
 		return list
 	}
-	if _, ok := verdicts(0)[etcdops.ProcedureRemove]; ok {
+	if _, ok := verdicts(0)[nodeops.ProcedureRemove]; ok {
 		t.Error("a healthy cluster is offered a removal")
 	}
-	if a := verdicts(1)[etcdops.ProcedureRemove]; a.Verdict != Confirm || !slices.Equal(a.Nodes, []string{"master-3"}) {
+	if a := verdicts(1)[nodeops.ProcedureRemove]; a.Verdict != Confirm || !slices.Equal(a.Nodes, []string{"master-3"}) {
 		t.Errorf("one machine of three: %+v", a)
 	}
 	two := verdicts(2)
-	if _, ok := two[etcdops.ProcedureRemove]; ok {
+	if _, ok := two[nodeops.ProcedureRemove]; ok {
 		t.Error("a removal is offered without quorum")
 	}
-	if a := two[etcdops.ProcedureSalvage]; a.Verdict != Confirm || !slices.Equal(a.Nodes, []string{"master-1"}) || len(a.Gone) != 2 {
+	if a := two[nodeops.ProcedureSalvage]; a.Verdict != Confirm || !slices.Equal(a.Nodes, []string{"master-1"}) || len(a.Gone) != 2 {
 		t.Errorf("two machines of three: %+v", a)
 	}
 }

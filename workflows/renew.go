@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
 	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
@@ -39,18 +40,18 @@ type renewSteps struct{ *stepkit.Builder }
 //
 // On kubeadm the other certificates of Kubernetes are renewed too (package kubecerts). The components that
 // read them only when they start are restarted once etcd serves, one node at a time.
-func renew(pl *planner, r Request) (engine.Plan, error) {
+func renew(pl *planner, r planning.Request) (engine.Plan, error) {
 	certs := renewSteps{pl.Builder}
 	if len(r.Nodes) == 0 {
 		return engine.Plan{}, badRequest(msg.M("request.renew"))
 	}
 	all, kube := query.Renewals(pl.In.Facts, r.Nodes), newKubeCertSteps(pl.Builder)
 	p := newPlan(pl, r, msg.M("renew.title", "members", pl.In.Labels(r.Nodes)))
-	p.Estimate(Estimate(etcdops.ProcedureRenew, len(r.Nodes)) + kube.Estimate())
+	p.Estimate(Estimate(nodeops.ProcedureRenew, len(r.Nodes)) + kube.Estimate())
 	p.Kept(msg.M("renew.kept", "suffix", pl.In.AsideSuffix()))
 	p.WayBack(msg.M("renew.way-back"))
 	if kube.AnyExpired() || slices.ContainsFunc(all, func(c query.Renewal) bool {
-		return pl.In.Facts.Expired(pl.In.Node(c.Node), etcdops.CertFacts{NotAfter: c.Spec.After})
+		return pl.In.Facts.Expired(pl.In.Node(c.Node), nodeops.CertFacts{NotAfter: c.Spec.After})
 	}) {
 		p.WayBack(msg.M("renew.no-way-back"))
 	}
@@ -130,7 +131,7 @@ func (o Opened) OtherCertCommands() []etcdops.FixCommand {
 	for _, node := range o.kubeadmRenewed() {
 		for _, line := range []string{
 			"kubeadm certs renew all --kubeconfig /dev/null", // kubeadm then waits for no API server.
-			restartCommand(etcdops.APIServerPod, controlPlane()...),
+			restartCommand(nodeops.APIServerPod, controlPlane()...),
 			"test ! -f ~/.kube/config || cp --backup=numbered /etc/kubernetes/admin.conf ~/.kube/config",
 		} {
 			commands = append(commands, etcdops.FixCommand{Node: node, Line: line})
@@ -141,7 +142,7 @@ func (o Opened) OtherCertCommands() []etcdops.FixCommand {
 
 // kubeadmRenewed returns the nodes of a renewal whose other certificates are kubeadm's, unless it checked them.
 func (o Opened) kubeadmRenewed() []string {
-	if o.Request.Procedure != etcdops.ProcedureRenew || findDueKubeCerts(planning.NewInput(o.Before, o.Request)).Checked {
+	if o.Request.Procedure != nodeops.ProcedureRenew || findDueKubeCerts(planning.NewInput(o.Before, o.Request)).Checked {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(o.Request.Nodes), func(node string) bool {
@@ -229,7 +230,7 @@ func (sb renewSteps) writeRequest(r query.Renewal) engine.Step {
 		commands = []engine.NodeCommand{sb.On(r.Node, c, err)}
 	}
 	return sb.DoneWhen(engine.Step{
-		ID: planning.StepID(StepKind("request-"+r.Spec.Use), r.Node), Node: r.Node, Effect: remote.Change,
+		ID: planning.StepID(planning.StepKind("request-"+r.Spec.Use), r.Node), Node: r.Node, Effect: remote.Change,
 		Title: msg.M("step.cert-request.title", "path", r.Spec.Path, "node", r.Node), Why: msg.M("step.cert-request.why"), IfItFails: msg.M("step.cert-request.fail"),
 		Commands: commands,
 		Guards:   sb.GuardIdentity(r.Node),
@@ -244,7 +245,7 @@ func (sb renewSteps) checkSigned(all []query.Renewal) engine.Step {
 		ID: "signed", Node: all[0].Node, Effect: remote.Read,
 		Title: msg.M("step.cert-signed.title"), Why: msg.M("step.cert-signed.why"), IfItFails: msg.M("step.cert-signed.fail"),
 	}
-	answers := make([]etcdops.CertSpec, len(all))
+	answers := make([]nodeops.CertSpec, len(all))
 	for i, r := range all {
 		h := sb.Host(r.Node)
 		answers[i] = r.Spec
@@ -293,7 +294,7 @@ func (sb renewSteps) recoverMember(node string) engine.Step {
 		return query.Node(f, node).Endpoint.Healthy, err
 	}
 	return engine.Step{
-		ID: planning.StepID(StepRestart, node), Node: node, Effect: remote.Change,
+		ID: planning.StepID(planning.StepRestart, node), Node: node, Effect: remote.Change,
 		Title: msg.M("step.revive.title", "node", node), Why: msg.M("step.revive.why"), IfItFails: msg.M("step.restart.fail"),
 		Commands: restart,
 		Checks:   []engine.NodeCommand{sb.On(node, show, nil)},

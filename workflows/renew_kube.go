@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
 	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/workflows/engine"
@@ -34,7 +35,7 @@ const (
 
 // findDueKubeCerts returns what a request renews of Kubernetes; nothing unless its procedure is renew.
 func findDueKubeCerts(in *planning.Input) planecheck.Renewal {
-	if in.Request.Procedure != etcdops.ProcedureRenew {
+	if in.Request.Procedure != nodeops.ProcedureRenew {
 		return planecheck.Renewal{}
 	}
 	return planecheck.PlanRenewal(in.Facts, in.Verdict, in.Request.Nodes)
@@ -86,7 +87,7 @@ func (sb kubeCertSteps) AnyExpired() bool {
 }
 
 func hasCertExpired(in *planning.Input, node string, c planecheck.DueCert) bool {
-	return in.Facts.Expired(in.Node(node), etcdops.CertFacts{NotAfter: c.NotAfter})
+	return in.Facts.Expired(in.Node(node), nodeops.CertFacts{NotAfter: c.NotAfter})
 }
 
 // Renew returns the steps that replace the due certificates of some nodes, and restart a kubelet that got a new one.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/workflows/engine"
@@ -31,7 +31,7 @@ func isReissue(c engine.NodeCommand) bool {
 
 // findRepair returns what a request repairs of etcd's certificates; nothing unless its procedure is renew.
 func findRepair(in *planning.Input) pki.Repair {
-	if in.Request.Procedure != etcdops.ProcedureRenew {
+	if in.Request.Procedure != nodeops.ProcedureRenew {
 		return pki.Repair{}
 	}
 	return pki.PlanRepair(in.Facts, in.Request.Nodes)
@@ -50,9 +50,9 @@ func (sb reissueSteps) change(node string, brief msg.Msg, files []string, args .
 }
 
 // withPendingKey returns the spec with the new key, which waits beside the old one until its certificate is there.
-func (sb reissueSteps) withPendingKey(s etcdops.CertSpec) etcdops.CertSpec {
+func (sb reissueSteps) withPendingKey(s nodeops.CertSpec) nodeops.CertSpec {
 	s.Key += sb.In.AsideSuffix() + ".new"
-	s.KeyOwner = etcdops.Owner{User: "root", Group: "root", Mode: "0600"} // Request wants one, and finds the key made.
+	s.KeyOwner = nodeops.Owner{User: "root", Group: "root", Mode: "0600"} // Request wants one, and finds the key made.
 	return s
 }
 
@@ -75,7 +75,7 @@ func (sb reissueSteps) issue(r pki.Reissue) engine.Step {
 			"place", s.Path, s.Key, s.CA, tag, certificate, s.Owner.User, s.Owner.Group)
 	}
 	step := certs.NewStep("cert-reissue", r.Node, s)
-	step.Probe = stepkit.ProbeCert(r.Node, s, step.Checks[0].Command, func(c etcdops.CertFacts) bool {
+	step.Probe = stepkit.ProbeCert(r.Node, s, step.Checks[0].Command, func(c nodeops.CertFacts) bool {
 		return s.Fits(c) && (r.Signer == "" || slices.Equal(c.Name, s.Subject))
 	})
 	if r.Signer == "" {
@@ -93,12 +93,12 @@ func (sb reissueSteps) restoreCA(r pki.Restore) engine.Step {
 	for _, der := range r.From.Cert.DER {
 		args = append(args, base64.StdEncoding.EncodeToString(der))
 	}
-	spec := etcdops.CertSpec{Use: r.From.Cert.Use, Path: r.Path, Key: r.Path, CA: r.Path}
+	spec := nodeops.CertSpec{Use: r.From.Cert.Use, Path: r.Path, Key: r.Path, CA: r.Path}
 	show, err := sb.Host(r.Node).Certs().Show(spec)
 	show = stepkit.Quiet(show)
 	s.Commands = []engine.NodeCommand{sb.change(r.Node, msg.M("command.cert-place", "path", r.Path), []string{r.Path}, args...)}
 	s.Checks, s.Guards = []engine.NodeCommand{sb.On(r.Node, show, err)}, sb.Guards(guard.RequireAgreedCA(r.From), sb.In.RequireIdentity([]string{r.Node}))
-	s.Probe = stepkit.ProbeCert(r.Node, spec, show, func(c etcdops.CertFacts) bool { return pki.SameCerts(c, r.From.Cert) })
+	s.Probe = stepkit.ProbeCert(r.Node, spec, show, func(c nodeops.CertFacts) bool { return pki.SameCerts(c, r.From.Cert) })
 	// The plan may be old, so its CA is compared with what the nodes have now.
 	probe := s.Probe
 	s.Probe = func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
@@ -116,7 +116,7 @@ func (sb reissueSteps) revert(node, use string, files ...string) engine.Step {
 	restored := stepkit.Quiet(script.Command(reissueScript, remote.Read, reissueTimeout, msg.M("command.cert-show", "path", files[0]),
 		append([]string{"restored", run}, files...)...))
 	return engine.Step{
-		ID: planning.StepID(StepKind("cert-back-"+use), node), Node: node, Effect: remote.Change,
+		ID: planning.StepID(planning.StepKind("cert-back-"+use), node), Node: node, Effect: remote.Change,
 		Title: msg.M("step.cert-back.title", "path", files[0], "node", node), Why: msg.M("step.cert-back.why"), IfItFails: msg.M("step.kube-certs-back.fail"),
 		Commands: []engine.NodeCommand{sb.change(node, about, files, append([]string{"back", run, sb.In.Request.Tag}, files...)...)},
 		Checks:   []engine.NodeCommand{sb.On(node, restored, script.CheckTag(run))},

@@ -6,14 +6,16 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote/script"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // TestCertificateIsSignedWhereTheKeyLies: private keys stay on their nodes.
 func TestCertificateIsSignedWhereTheKeyLies(t *testing.T) {
 	f, v := factsOf(3)
 	withCerts(&f, f.CollectedAt.Add(-time.Hour))
-	pl := newPlanner(noSite{}, Stored{Facts: f, Verdict: v}, Request{Procedure: etcdops.ProcedureRenew, Tag: "20261103-140314"})
+	pl := newPlanner(noSite{}, planning.Stored{Facts: f, Verdict: v}, planning.Request{Procedure: nodeops.ProcedureRenew, Tag: "20261103-140314"})
 	signer, a, ok := f.AuthorityFor("master-2", "peer")
 	if !ok || signer != "master-1" {
 		t.Fatalf("the authority is on %q, %t", signer, ok)
@@ -33,8 +35,8 @@ func TestCertificateIsSignedWhereTheKeyLies(t *testing.T) {
 	}
 }
 
-func renewOf(nodes ...string) Request {
-	return Request{Procedure: etcdops.ProcedureRenew, Nodes: nodes}
+func renewOf(nodes ...string) planning.Request {
+	return planning.Request{Procedure: nodeops.ProcedureRenew, Nodes: nodes}
 }
 
 // withKubeadmCerts gives the nodes certificates, keys and the program of kubeadm.
@@ -55,7 +57,7 @@ func withKubeadmCerts(f *etcdops.Facts, until time.Time) {
 		api := n.Certs[0]
 		api.Use, api.Path, api.Key = "api", pki+"apiserver-etcd-client.crt", pki+"apiserver-etcd-client.key"
 		n.Certs = append(n.Certs, api)
-		n.Authorities = []etcdops.AuthorityFacts{{Key: pki + "etcd/ca.key", ID: "id", CA: pki + "etcd/ca.crt", N: 1, NotAfter: until.AddDate(9, 0, 0)}}
+		n.Authorities = []nodeops.AuthorityFacts{{Key: pki + "etcd/ca.key", ID: "id", CA: pki + "etcd/ca.crt", N: 1, NotAfter: until.AddDate(9, 0, 0)}}
 	}
 }
 
@@ -69,7 +71,7 @@ func TestRenewalIsTheSameAMinuteLater(t *testing.T) {
 	}
 	p := mustBuild(t, noSite{}, f, v, renewOf("master-1", "master-3"))
 	f.CollectedAt = f.CollectedAt.Add(time.Minute)
-	f.Nodes[0].Service.State, f.Nodes[2].Service.State = etcdops.ServiceStarting, etcdops.ServiceRetrying
+	f.Nodes[0].Service.State, f.Nodes[2].Service.State = nodeops.ServiceStarting, nodeops.ServiceRetrying
 	if _, err := Reapply(t.Context(), noSite{}, f, v, p, nil); err != nil {
 		t.Error(err)
 	}

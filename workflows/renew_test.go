@@ -9,12 +9,13 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // withKubernetesCerts gives each node a control plane with one certificate of each kind.
 func withKubernetesCerts(f *etcdops.Facts, until time.Time) {
 	for i := range f.Nodes {
-		f.Nodes[i].Host.Kubeadm, f.Nodes[i].Readyz = "/usr/bin/kubeadm", etcdops.ReadyzFacts{Asked: true, OK: true}
+		f.Nodes[i].Host.Kubeadm, f.Nodes[i].Readyz = "/usr/bin/kubeadm", nodeops.ReadyzFacts{Asked: true, OK: true}
 		n := controlplane.Node{Name: f.Nodes[i].Node, HasCAKey: true, Certs: []controlplane.Cert{
 			{Path: "/etc/kubernetes/pki/ca.crt", NotBefore: until.AddDate(-1, 0, 0), NotAfter: until.AddDate(9, 0, 0)},
 			{Path: "/etc/kubernetes/kubelet.conf"},
@@ -53,7 +54,7 @@ func TestGoldenRenewalOfKubernetes(t *testing.T) {
 func TestFixListAndPlanAgreeOnRenewalTime(t *testing.T) {
 	f, v := kubernetesDueIn(-time.Hour)
 	plan := mustBuild(t, noSite{}, f, v, renewOf("master-1", "master-2"))
-	if got := Takes(etcdops.ProcedureRenew, f, 2); got != time.Duration(plan.Estimate)*time.Second || got <= Estimate(etcdops.ProcedureRenew, 2) {
+	if got := Takes(nodeops.ProcedureRenew, f, 2); got != time.Duration(plan.Estimate)*time.Second || got <= Estimate(nodeops.ProcedureRenew, 2) {
 		t.Errorf("the list of fixes estimates %s, the plan %ds", got, plan.Estimate)
 	}
 }

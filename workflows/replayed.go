@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
 )
@@ -22,21 +22,21 @@ func isReplayComplete(in *planning.Input) bool {
 // hasAdvanced reports whether a member's log goes beyond the replay's end: the member may have run since.
 func hasAdvanced(in *planning.Input) bool {
 	end := in.Request.Replay.End
-	return slices.ContainsFunc(in.Facts.Nodes, func(n etcdops.NodeFacts) bool {
+	return slices.ContainsFunc(in.Facts.Nodes, func(n nodeops.NodeFacts) bool {
 		return !isStale(in, n) && (n.Log.Known() && n.Log.ClusterID == end.ClusterID && n.Log.Newer(end) ||
 			n.Endpoint.Answers && n.Endpoint.ClusterID == end.ClusterID && n.Endpoint.Applied > end.Index)
 	})
 }
 
 // isStale reports whether a replay or a rescue has found a member left behind, and its log has not grown since.
-func isStale(in *planning.Input, n etcdops.NodeFacts) bool {
+func isStale(in *planning.Input, n nodeops.NodeFacts) bool {
 	end, found := in.Request.Caveats.Stale[n.Node]
 	return found && n.Log.Known() && n.Log.Index <= end && n.Endpoint.Applied <= end
 }
 
 // isReplayed reports whether a replay has read all that a node's member has, whose database cannot be compared. The
 // WALs are read again for this, because a member may have run since.
-func isReplayed(in *planning.Input, n etcdops.NodeFacts) bool {
+func isReplayed(in *planning.Input, n nodeops.NodeFacts) bool {
 	r := in.Request.Replay
 	switch {
 	case n.Log.Known() && n.Log.ClusterID != r.End.ClusterID && !isStale(in, n):
@@ -48,13 +48,13 @@ func isReplayed(in *planning.Input, n etcdops.NodeFacts) bool {
 }
 
 // titleRestore returns the title of a restore or a rebuild of n nodes, which names how its snapshot was made.
-func titleRestore(r Request, plain string, n int) msg.Msg {
+func titleRestore(r planning.Request, plain string, n int) msg.Msg {
 	switch {
 	case r.Rescue != nil:
 		return msg.M("recovered.rescue.title", "n", n)
 	case !r.IsRecovered(), r.Caveats.Checked && r.Replay.End.Index == 0:
 		return msg.M(plain, "n", n)
-	case r.Procedure == etcdops.ProcedureRebuild:
+	case r.Procedure == nodeops.ProcedureRebuild:
 		return msg.M("recovered.rebuild.title", "n", n)
 	}
 	return msg.M("recovered.replay.title", "n", n)

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
@@ -17,12 +17,12 @@ import (
 // together and without blocking, since systemctl start waits for a quorum that cannot
 // form with one member; every member that still runs gives a snapshot first, because
 // after a restart it would give none.
-func restart(pl *planner, r Request) (engine.Plan, error) {
+func restart(pl *planner, r planning.Request) (engine.Plan, error) {
 	if len(r.Nodes) == 0 {
 		return engine.Plan{}, badRequest(msg.M("request.restart"))
 	}
 	p := newPlan(pl, r, msg.M("restart.title", "members", pl.In.Labels(r.Nodes)))
-	p.Estimate(Estimate(etcdops.ProcedureRestart, len(r.Nodes)))
+	p.Estimate(Estimate(nodeops.ProcedureRestart, len(r.Nodes)))
 	p.Kept(msg.M("restart.kept"))
 	p.WayBack(msg.M("restart.way-back"))
 	p.Guards(restartGuards(pl.In, r.Nodes)...)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/live"
@@ -26,14 +27,14 @@ import (
 // Kubernetes' watchers must not see time go back (kubernetes#107457, etcd
 // 3.5.10 and later), and the cluster gets a fresh token, because with the old
 // one a stale member would join and corrupt the data silently (measured).
-func restore(pl *planner, r Request) (engine.Plan, error) {
+func restore(pl *planner, r planning.Request) (engine.Plan, error) {
 	if len(pl.In.Snapshots) == 0 {
 		return engine.Plan{}, badRequest(msg.M("request.snapshot"))
 	}
 	source := pl.In.Snapshots[0]
 	all := planning.SeedNodes(pl.In.Facts, pl.In.Gone())
 	p := newPlan(pl, r, titleRestore(r, "restore.title", len(all)))
-	p.Estimate(Estimate(etcdops.ProcedureRestore, 1))
+	p.Estimate(Estimate(nodeops.ProcedureRestore, 1))
 	p.Kept(msg.M("restore.kept", "aside", pl.In.AsideSuffix()))
 	p.Guards(restoreGuards(pl.In, all, pl.In.ChosenCopy)...)
 	p.Guards(guardLaterWrites(pl.In, newerThanSnapshot(pl.In)))
@@ -55,7 +56,7 @@ func listSnapshotGuards(in *planning.Input, ignoreName bool) []guard.Rule {
 // begin: in it, the nodes restore the snapshot beside their data, which takes longer than all that follows.
 func Ahead(p engine.Plan) string {
 	// A run that is not confirmed removes the staged files, which an earlier run of the same plan still needs.
-	if p.Procedure != string(etcdops.ProcedureRestore) || p.HasRunDir {
+	if p.Procedure != string(nodeops.ProcedureRestore) || p.HasRunDir {
 		return ""
 	}
 	for _, stage := range p.Stages {
@@ -91,12 +92,12 @@ const (
 // puts them back at any time. What changes is its price. Up to "env" nobody has
 // seen the new cluster; from "start" on clients write into it, and what they
 // write is in no old data. So that stage is shown.
-func (pl *planner) replaceCluster(p *draft, all []string, b etcdops.Snapshot, from origin) {
+func (pl *planner) replaceCluster(p *draft, all []string, b nodeops.Snapshot, from origin) {
 	if pl.In.UsesScript() {
 		pl.foundByScript(p, all, b)
 		return
 	}
-	if pl.In.Request.Procedure == etcdops.ProcedurePractice {
+	if pl.In.Request.Procedure == nodeops.ProcedurePractice {
 		p.WayBack(msg.M("practice.way-back")) // at no price: what is written there is nobody's
 	} else {
 		p.NoReturnCosts("start", msg.M("restore.no-return"))
@@ -178,7 +179,7 @@ func (pl *planner) startAll(p *draft, all, api []string) {
 // stopOld stops a member of the cluster that is replaced.
 func (sb restoreSteps) stopOld(node string) engine.Step {
 	rules := []guard.Rule{requireQuorumLost(sb.In)}
-	if sb.In.Request.Procedure == etcdops.ProcedurePractice {
+	if sb.In.Request.Procedure == nodeops.ProcedurePractice {
 		rules = append(rules, guard.RequireStaging([]string{node}))
 	}
 	if len(sb.In.Gone()) > 0 {
@@ -205,7 +206,7 @@ func (sb restoreSteps) followersFirst(ctx context.Context, x *engine.Exec, node 
 	// It only saves time: whatever comes of it, the leader is stopped.
 	_ = live.Poll(ctx, x, limit, every, msg.M("wait.followers"), func(ctx context.Context) (bool, error) {
 		now, err := sb.Live.Source.Status(ctx, f)
-		return !slices.ContainsFunc(now.Nodes, func(n etcdops.NodeFacts) bool { return n.Service.Running() }), err
+		return !slices.ContainsFunc(now.Nodes, func(n nodeops.NodeFacts) bool { return n.Service.Running() }), err
 	})
 }
 
@@ -227,7 +228,7 @@ func splitByLog(in *planning.Input, all []string) (empty, rest []string) {
 
 // restoreGuards are those of every procedure that founds the cluster anew from some data.
 func restoreGuards(in *planning.Input, all []string, data func(etcdops.Facts) (etcdops.Copy, bool)) []guard.Rule {
-	mended := guard.ListMendedCauses(in.Facts, in.Request.Procedure != etcdops.ProcedureSalvage && in.Request.Procedure != etcdops.ProcedurePractice)
+	mended := guard.ListMendedCauses(in.Facts, in.Request.Procedure != nodeops.ProcedureSalvage && in.Request.Procedure != nodeops.ProcedurePractice)
 	var moved []guard.Rule
 	if nodes := movedNodes(in.Facts, in.Verdict); len(nodes) > 0 {
 		moved = []guard.Rule{guard.RequireNewAddress(nodes), guard.RequireOldAddressFree(nodes), guard.RequireAddressEffective(nodes), guard.RequireCertNames(nodes)}
@@ -245,7 +246,7 @@ func restoreGuards(in *planning.Input, all []string, data func(etcdops.Facts) (e
 		guard.RequireEnvEffective(all),
 		guard.RequireSaneDataDir(all),
 		guard.RequireNoOutsideCause(all, mended...),
-		guard.RequireSpace(all, func(f etcdops.Facts, n etcdops.NodeFacts) int64 { return restoreNeeds(in, f, n) }),
+		guard.RequireSpace(all, func(f etcdops.Facts, n nodeops.NodeFacts) int64 { return restoreNeeds(in, f, n) }),
 		guard.RequireChangeable(query.Without(query.NodeNames(in.Facts), in.Gone())),
 		guard.RequireValidCerts(all),
 		guard.RequireCompatibleVersions(),
@@ -260,7 +261,7 @@ func restoreGuards(in *planning.Input, all []string, data func(etcdops.Facts) (e
 // prepare gives each node the snapshot, whole, and restores it there beside the old data.
 // It is one stage, because no node has to wait for another: whoever has the file whole
 // restores it. A chosen file is verified on its own node before it goes anywhere.
-func (sb restoreSteps) prepare(all []string, b etcdops.Snapshot) []engine.Step {
+func (sb restoreSteps) prepare(all []string, b nodeops.Snapshot) []engine.Step {
 	var steps []engine.Step
 	for _, node := range all {
 		switch {
@@ -278,9 +279,9 @@ func (sb restoreSteps) prepare(all []string, b etcdops.Snapshot) []engine.Step {
 
 // restoreNeeds is the room for the unpacked snapshot and the restored
 // directory (a database and a small WAL), in bytes; the old data stay.
-func restoreNeeds(in *planning.Input, f etcdops.Facts, n etcdops.NodeFacts) int64 {
+func restoreNeeds(in *planning.Input, f etcdops.Facts, n nodeops.NodeFacts) int64 {
 	size := leaderDB(f, n)
-	if source, runs := in.SalvageSource(); in.Request.Procedure == etcdops.ProcedureSalvage && !runs {
+	if source, runs := in.SalvageSource(); in.Request.Procedure == nodeops.ProcedureSalvage && !runs {
 		size = max(size, source.Data.DBBytes)
 	}
 	size = max(size, in.SnapshotBytes())
@@ -288,11 +289,11 @@ func restoreNeeds(in *planning.Input, f etcdops.Facts, n etcdops.NodeFacts) int6
 }
 
 // sourceOf returns what a restore starts from, and when it is read.
-func sourceOf(in *planning.Input, s etcdops.Snapshot) (etcdops.Snapshot, origin) {
+func sourceOf(in *planning.Input, s nodeops.Snapshot) (nodeops.Snapshot, origin) {
 	if !s.Own {
 		return s, chosen
 	}
 	b := stepkit.NewPending(in, s.Node)
-	b.Path, b.Hash = s.Path, etcdops.HashMissing
+	b.Path, b.Hash = s.Path, nodeops.HashMissing
 	return b, atRest
 }

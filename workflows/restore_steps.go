@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -22,20 +23,20 @@ import (
 // was unpacked from an archive is compared with the plan here, before anything
 // was stopped: by the sha256 that etcd appended, which the tool compares with
 // the database, so that nobody else has to read it.
-func (sb restoreSteps) restoreBeside(b etcdops.Snapshot, node string) engine.Step {
+func (sb restoreSteps) restoreBeside(b nodeops.Snapshot, node string) engine.Step {
 	h, n := sb.Host(node), sb.In.Node(node)
-	sum, etcdSum, noHash := "", "", b.Hash == etcdops.HashMissing // a copied database file has none
+	sum, etcdSum, noHash := "", "", b.Hash == nodeops.HashMissing // a copied database file has none
 	if b.Archive {
 		sum = b.ContentSHA256
 		if !noHash {
 			etcdSum = b.EtcdSum
 		}
 	}
-	restore, err := h.RestoreSnapshot(etcdops.Restore{
+	restore, err := h.RestoreSnapshot(nodeops.Restore{
 		Snapshot: stepkit.Snapshot(sb).DatabasePath(b, node), Sum: sum, EtcdSum: etcdSum, Name: n.Env.Name(), PeerURLs: sb.In.ReaddressedEnv(node).PeerURLs(),
 		InitialCluster: sb.In.RestoredCluster(), Token: sb.In.RestoredToken(), Bump: uint64(sb.In.RevisionBump(n)), SkipHashCheck: noHash, Tag: sb.In.Request.Tag, //nolint:gosec // BumpAfter is positive.
 	})
-	staging := etcdops.StagingPath(n.Data, sb.In.Request.Tag)
+	staging := nodeops.StagingPath(n.Data, sb.In.Request.Tag)
 	withdraw, withdrawErr := h.Withdraw(sb.In.Request.Tag)
 	s := engine.Step{
 		ID: planning.StepID("prepare", node), Node: node, Effect: remote.Change,
@@ -54,7 +55,7 @@ func (sb restoreSteps) restoreBeside(b etcdops.Snapshot, node string) engine.Ste
 func (sb restoreSteps) placeRestored(node string) engine.Step {
 	h := sb.Host(node)
 	s := engine.Step{
-		ID: planning.StepID(StepPlace, node), Node: node, Effect: remote.Change,
+		ID: planning.StepID(planning.StepPlace, node), Node: node, Effect: remote.Change,
 		Title: msg.M("step.place.title", "node", node), Why: msg.M("step.place.why"), IfItFails: msg.M("step.place.fail"),
 		Guards: sb.Guards(guard.RequireStopped(node), sb.In.RequireIdentity([]string{node})),
 	}
@@ -66,7 +67,7 @@ func (sb restoreSteps) placeRestored(node string) engine.Step {
 	for _, d := range h.StateDirs() {
 		place, err := h.PlaceRestored(d, sb.In.Request.Tag)
 		s.Commands = append(s.Commands, sb.On(node, place, err))
-		paths = append(paths, d.Actual(), etcdops.StagingPath(d, sb.In.Request.Tag))
+		paths = append(paths, d.Actual(), nodeops.StagingPath(d, sb.In.Request.Tag))
 	}
 	return sb.DoneWhen(s, paths, func(found stepkit.PathStats) (bool, error) {
 		for i := 0; i < len(paths); i += 2 {
@@ -154,9 +155,9 @@ func (sb restoreSteps) markOldMembersRemoved(node string) []engine.Step {
 
 // readAtRest reads the database of a member once etcd is stopped everywhere, and before the data
 // directory is set aside. Only from then on is it one and the same file for every node.
-func (sb restoreSteps) readAtRest(b etcdops.Snapshot) engine.Step {
+func (sb restoreSteps) readAtRest(b nodeops.Snapshot) engine.Step {
 	h := sb.Host(b.Node)
-	check, checkErr := etcdops.HashSnapshot(b.Path)
+	check, checkErr := nodeops.HashSnapshot(b.Path)
 	status, statusErr := h.SnapshotStatus(b.Path)
 	return noteCorruptSource(engine.Step{
 		ID: planning.StepID("database", b.Node), Node: b.Node, Effect: remote.Read,
@@ -170,7 +171,7 @@ func (sb restoreSteps) readAtRest(b etcdops.Snapshot) engine.Step {
 
 // isOwnDatabase reports whether a file is the database of its node's own member, where that has it. An
 // etcd that fails and is started again and again writes to it each time.
-func isOwnDatabase(f etcdops.Facts, s etcdops.Snapshot) bool {
+func isOwnDatabase(f etcdops.Facts, s nodeops.Snapshot) bool {
 	n, _ := f.NodeByName(s.Node)
 	for _, dir := range []string{n.Data.Path, n.Data.Actual()} {
 		if dir != "" && s.Path == path.Join(dir, "member/snap/db") {

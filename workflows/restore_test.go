@@ -12,8 +12,10 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // TestSalvageOfASilentMember: whoever restarted the last sound member before he
@@ -30,12 +32,12 @@ func TestSalvageOfASilentMember(t *testing.T) {
 	f, v := factsOf(3)
 	down(&f, &v, 1, brokenDB)
 	down(&f, &v, 2, brokenDB)
-	live := mustBuild(t, noSite{}, f, v, Request{Procedure: etcdops.ProcedureSalvage})
+	live := mustBuild(t, noSite{}, f, v, planning.Request{Procedure: nodeops.ProcedureSalvage})
 	if got := stages(live); !strings.HasPrefix(got, "way-back prepare stop ") {
 		t.Errorf("a survivor that answers: stages %s", got)
 	}
 	down(&f, &v, 0, etcdops.Cause{})
-	p := mustBuild(t, noSite{}, f, v, Request{Procedure: etcdops.ProcedureSalvage})
+	p := mustBuild(t, noSite{}, f, v, planning.Request{Procedure: nodeops.ProcedureSalvage})
 	if final, typed := blocks(p); len(final)+len(typed) > 0 {
 		t.Fatalf("blocked by %v %v", final, typed)
 	}
@@ -57,27 +59,27 @@ func TestSalvageOfASilentMember(t *testing.T) {
 // it is not known, or where a log is of another cluster and as many members have that
 // one, a person has to say so.
 func TestSalvageTakesTheFurtherLog(t *testing.T) {
-	ends := func(cluster string, term, index uint64) etcdops.LogFacts {
-		return etcdops.LogFacts{ClusterID: cluster, Term: term, Index: index, Commit: index - 2}
+	ends := func(cluster string, term, index uint64) nodeops.LogFacts {
+		return nodeops.LogFacts{ClusterID: cluster, Term: term, Index: index, Commit: index - 2}
 	}
 	for _, c := range []struct {
 		name   string
-		logs   [3]etcdops.LogFacts
+		logs   [3]nodeops.LogFacts
 		source string
 		typed  []string
 	}{
-		{"none was read", [3]etcdops.LogFacts{}, "master-1", []string{"newest-read"}},
-		{"the second goes further", [3]etcdops.LogFacts{ends("c", 3, 70), ends("c", 3, 72), ends("c", 2, 90)}, "master-2", nil},
-		{"a later term beats a longer log", [3]etcdops.LogFacts{ends("c", 3, 70), ends("c", 2, 900), ends("c", 2, 901)}, "master-1", nil},
-		{"one was left out of a restore", [3]etcdops.LogFacts{ends("old", 9, 9000), ends("c", 2, 71), ends("c", 2, 70)}, "master-2", nil},
-		{"every one is of a cluster of its own", [3]etcdops.LogFacts{ends("a", 2, 70), ends("b", 2, 71), ends("c", 2, 72)}, "master-3", []string{"newest-read"}},
+		{"none was read", [3]nodeops.LogFacts{}, "master-1", []string{"newest-read"}},
+		{"the second goes further", [3]nodeops.LogFacts{ends("c", 3, 70), ends("c", 3, 72), ends("c", 2, 90)}, "master-2", nil},
+		{"a later term beats a longer log", [3]nodeops.LogFacts{ends("c", 3, 70), ends("c", 2, 900), ends("c", 2, 901)}, "master-1", nil},
+		{"one was left out of a restore", [3]nodeops.LogFacts{ends("old", 9, 9000), ends("c", 2, 71), ends("c", 2, 70)}, "master-2", nil},
+		{"every one is of a cluster of its own", [3]nodeops.LogFacts{ends("a", 2, 70), ends("b", 2, 71), ends("c", 2, 72)}, "master-3", []string{"newest-read"}},
 	} {
 		f, v := factsOf(3)
 		for i := range 3 {
 			down(&f, &v, i, etcdops.Cause{})
 			f.Nodes[i].Log = c.logs[i]
 		}
-		p := mustBuild(t, noSite{}, f, v, Request{Procedure: etcdops.ProcedureSalvage})
+		p := mustBuild(t, noSite{}, f, v, planning.Request{Procedure: nodeops.ProcedureSalvage})
 		_, typed := blocks(p)
 		if _, step := p.Step("snapshot/" + c.source); step == nil || !slices.Equal(typed, c.typed) {
 			t.Errorf("%s: not from %s, or typed %v", c.name, c.source, typed)
@@ -91,7 +93,7 @@ func TestLogsAreReadAgainBeforeTheyAreUsed(t *testing.T) {
 	f, v := factsOf(3)
 	for i := range 3 {
 		down(&f, &v, i, etcdops.Cause{})
-		f.Nodes[i].Log = etcdops.LogFacts{ClusterID: "c", Term: 3, Index: 70}
+		f.Nodes[i].Log = nodeops.LogFacts{ClusterID: "c", Term: 3, Index: 70}
 	}
 	if r := guard.RequireNewestLog("master-1").Evaluate(f, v); r.Status != engine.Pass {
 		t.Errorf("logs that are alike: %+v", r)
@@ -108,7 +110,7 @@ func TestLogsAreReadAgainBeforeTheyAreUsed(t *testing.T) {
 func TestEmptyClusterInPlaceOfTheRealOne(t *testing.T) {
 	f, v := factsOf(3)
 	down(&f, &v, 0, etcdops.Cause{})
-	f.Nodes[0].Service.State, f.Nodes[0].Service.Result = etcdops.ServiceStopped, etcdops.ResultSuccess
+	f.Nodes[0].Service.State, f.Nodes[0].Service.Result = nodeops.ServiceStopped, nodeops.ResultSuccess
 	f.Nodes[0].Data.DBUsedBytes, f.Members[0].ClientURLs = 20<<20, nil
 	for i := 1; i < 3; i++ {
 		e := &f.Nodes[i].Endpoint
@@ -119,7 +121,7 @@ func TestEmptyClusterInPlaceOfTheRealOne(t *testing.T) {
 	if final, _ := blocks(p); !slices.Contains(final, "one-history") {
 		t.Errorf("restart of the member with the data: blocked by %v", final)
 	}
-	p = mustBuild(t, noSite{}, f, v, Request{Procedure: etcdops.ProcedureSalvage})
+	p = mustBuild(t, noSite{}, f, v, planning.Request{Procedure: nodeops.ProcedureSalvage})
 	if final, typed := blocks(p); len(final)+len(typed) > 0 {
 		t.Errorf("salvage is blocked by %v %v", final, typed)
 	}
@@ -129,7 +131,7 @@ func TestEmptyClusterInPlaceOfTheRealOne(t *testing.T) {
 	if len(p.Lost) < 2 {
 		t.Errorf("the plan does not say that what the empty cluster holds is lost: %v", p.Lost)
 	}
-	p = mustBuild(t, noSite{found: []etcdops.Snapshot{goodSnapshot("master-1")}}, f, v, restoreFrom("master-1"))
+	p = mustBuild(t, noSite{found: []nodeops.Snapshot{goodSnapshot("master-1")}}, f, v, restoreFrom("master-1"))
 	if final, typed := blocks(p); len(final) > 0 || !slices.Equal(typed, []string{"newer-data-exists"}) {
 		t.Errorf("restore is blocked by %v %v", final, typed)
 	}
@@ -138,7 +140,7 @@ func TestEmptyClusterInPlaceOfTheRealOne(t *testing.T) {
 func TestRestoreTouchesNothingBeforeTheCopyIsReady(t *testing.T) {
 	f, v := factsOf(3)
 	loseAll(&f, &v)
-	p := mustBuild(t, noSite{found: []etcdops.Snapshot{goodSnapshot("master-1")}}, f, v, restoreFrom("master-1"))
+	p := mustBuild(t, noSite{found: []nodeops.Snapshot{goodSnapshot("master-1")}}, f, v, restoreFrom("master-1"))
 	if final, typed := blocks(p); len(final)+len(typed) > 0 {
 		t.Fatalf("blocked by %v %v", final, typed)
 	}
@@ -184,7 +186,7 @@ func TestSalvageStopsMembersWithoutALogFirst(t *testing.T) {
 		down(&f, &v, i, etcdops.Cause{ID: "data-dir-empty", Confidence: etcdops.Certain, Data: true})
 		f.Nodes[i].WAL.HasWAL = false
 	}
-	p := mustBuild(t, noSite{}, f, v, Request{Procedure: etcdops.ProcedureSalvage})
+	p := mustBuild(t, noSite{}, f, v, planning.Request{Procedure: nodeops.ProcedureSalvage})
 	at := map[string]int{}
 	for i, s := range p.Stages {
 		for _, step := range s.Steps {
@@ -199,23 +201,23 @@ func TestSalvageStopsMembersWithoutALogFirst(t *testing.T) {
 }
 
 func TestRevisionsGrowByAddition(t *testing.T) {
-	plan := func(procedure etcdops.Procedure, revision int64) (int64, error) {
+	plan := func(procedure nodeops.Procedure, revision int64) (int64, error) {
 		f, v := factsOf(3)
 		for i := range f.Nodes {
 			f.Nodes[i].Endpoint.Revision = revision
 		}
-		snapshot, r := goodSnapshot("master-1"), Request{Procedure: procedure}
-		if snapshot.Revision = revision - 5; procedure == etcdops.ProcedureRestore {
+		snapshot, r := goodSnapshot("master-1"), planning.Request{Procedure: procedure}
+		if snapshot.Revision = revision - 5; procedure == nodeops.ProcedureRestore {
 			r = restoreFrom("master-1")
 		}
-		p, err := Build(t.Context(), noSite{found: []etcdops.Snapshot{snapshot}}, f, v, r)
+		p, err := Build(t.Context(), noSite{found: []nodeops.Snapshot{snapshot}}, f, v, r)
 		if err != nil {
 			return 0, err
 		}
 		o, err := Open(p)
 		return o.Request.Bump, err
 	}
-	for _, procedure := range []etcdops.Procedure{etcdops.ProcedureRestore, etcdops.ProcedureSalvage} {
+	for _, procedure := range []nodeops.Procedure{nodeops.ProcedureRestore, nodeops.ProcedureSalvage} {
 		revision := int64(400)
 		for range 30 {
 			bump, err := plan(procedure, revision)
@@ -234,7 +236,7 @@ func TestRevisionsGrowByAddition(t *testing.T) {
 func TestSecondRestoreOfASnapshot(t *testing.T) {
 	f, v := factsOf(3)
 	loseAll(&f, &v)
-	site := noSite{found: []etcdops.Snapshot{goodSnapshot("master-1")}}
+	site := noSite{found: []nodeops.Snapshot{goodSnapshot("master-1")}}
 	began := func(f etcdops.Facts) int64 {
 		p, err := Build(t.Context(), site, f, v, restoreFrom("master-1"))
 		if err != nil {

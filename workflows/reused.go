@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/query"
 )
@@ -32,7 +33,7 @@ func checkUnused(saved Opened, now etcdops.Facts) error {
 
 // hasMovedData reports whether a node has data that was renamed under a tag, wholly or in part, or the mark of a
 // staged restore whose directory has been swapped in. The mark outlasts a rollback.
-func hasMovedData(n etcdops.NodeFacts, tag string) bool {
+func hasMovedData(n nodeops.NodeFacts, tag string) bool {
 	has := func(paths []string, ending string) bool {
 		return slices.ContainsFunc(paths, func(p string) bool { return strings.HasSuffix(p, tag+ending) })
 	}
@@ -41,7 +42,7 @@ func hasMovedData(n etcdops.NodeFacts, tag string) bool {
 
 // hasRunDir reports whether a run has left its directory under a tag on any node.
 func hasRunDir(f etcdops.Facts, tag string) bool {
-	return slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
+	return slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
 		return slices.ContainsFunc(n.Runs, func(dir string) bool { return path.Base(dir) == tag })
 	})
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
@@ -43,15 +44,15 @@ func Rollback(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict
 		u.ServesFrom = findFirstStart(u.Hosts(), state)
 	}
 	_, u.StartRevision = o.RevisionJump(state.Values)
-	u.Unapproved = Ahead(stored) != "" && state.Approval.Confirm == "" && !state.Taken && len(u.BegunOn(StepStop)) == 0
-	request := Request{Procedure: etcdops.ProcedureRollback, Run: state.Run, Tag: tagAfter(f.CollectedAt, stored.Tag)}
-	pl := newPlanner(site, Stored{Facts: f, Verdict: v, Undone: (*Undone)(u)}, request)
+	u.Unapproved = Ahead(stored) != "" && state.Approval.Confirm == "" && !state.Taken && len(u.BegunOn(planning.StepStop)) == 0
+	request := planning.Request{Procedure: nodeops.ProcedureRollback, Run: state.Run, Tag: tagAfter(f.CollectedAt, stored.Tag)}
+	pl := newPlanner(site, planning.Stored{Facts: f, Verdict: v, Undone: (*planning.Undone)(u)}, request)
 	if state.Taken && u.Rebuild != nil {
 		if pl, err = newTakenPlanner(ctx, site, f, pl.In.Stored, request); err != nil {
 			return engine.Plan{}, err
 		}
 	}
-	back, err := buildKnowing(ctx, site, f, v, request, Stored{Undone: pl.In.Stored.Undone})
+	back, err := buildKnowing(ctx, site, f, v, request, planning.Stored{Undone: pl.In.Stored.Undone})
 	if err != nil || !state.Taken {
 		return back, err
 	}
@@ -69,7 +70,7 @@ func Rollback(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict
 // running: the journal does not say since when.
 func findFirstStart(nodes []string, state engine.State) (first time.Time) {
 	for _, node := range nodes {
-		switch step := state.Step(planning.StepID(StepStart, node)); {
+		switch step := state.Step(planning.StepID(planning.StepStart, node)); {
 		case step.FirstIntent.IsZero() && step.Status.Finished():
 			return time.Time{}
 		case !step.FirstIntent.IsZero() && (first.IsZero() || step.FirstIntent.Before(first)):
@@ -102,7 +103,7 @@ func tagAfter(at time.Time, tag string) string {
 // cannot be reused"). A full restore and a salvage can be taken back as long as
 // the old data lie aside, at the cost, once the new cluster was started, of what
 // clients wrote into it.
-func rollback(pl *planner, r Request) (engine.Plan, error) {
+func rollback(pl *planner, r planning.Request) (engine.Plan, error) {
 	undo := rollbackSteps{pl.Builder}
 	u := pl.In.Undone
 	if u == nil {
@@ -111,7 +112,7 @@ func rollback(pl *planner, r Request) (engine.Plan, error) {
 	if u.Rebuild != nil {
 		return rollbackRebuild(pl, r)
 	}
-	if u.Request.Procedure == etcdops.ProcedureFixCause {
+	if u.Request.Procedure == nodeops.ProcedureFixCause {
 		return rollbackFix(pl, r)
 	}
 	if pl.In.JoinsKubeadmNode() {
@@ -119,23 +120,23 @@ func rollback(pl *planner, r Request) (engine.Plan, error) {
 	}
 	p := pl.newRollback(r)
 	p.Guards(rollbackGuards(pl.In)...)
-	if u.MayServe() && len(u.BegunOn(StepAPIOff)) < len(u.Hosts()) { // elsewhere the rollback restarts them itself
+	if u.MayServe() && len(u.BegunOn(planning.StepAPIOff)) < len(u.Hosts()) { // elsewhere the rollback restarts them itself
 		p.Afterwards(msg.M("rollback.afterwards"))
 	}
 	// An API server that the run has taken off for its own list alone goes back by itself.
-	off, alone := query.Without(u.BegunOn(StepAPIOff), query.Without(u.Hosts(), u.Targets())), query.Without(u.BegunOn(StepAPIOff), u.Targets())
-	if moved := slices.Concat(u.BegunOn(StepAside), u.BegunOn(StepPlace), u.BegunOn(StepEnv), u.BegunOn(StepStart)); len(moved) > 0 {
-		held := u.BegunOn(StepStop)
+	off, alone := query.Without(u.BegunOn(planning.StepAPIOff), query.Without(u.Hosts(), u.Targets())), query.Without(u.BegunOn(planning.StepAPIOff), u.Targets())
+	if moved := slices.Concat(u.BegunOn(planning.StepAside), u.BegunOn(planning.StepPlace), u.BegunOn(planning.StepEnv), u.BegunOn(planning.StepStart)); len(moved) > 0 {
+		held := u.BegunOn(planning.StepStop)
 		p.Stage("api-off", msg.M("stage.api-off"), pl.api.Stop(off)...)
 		p.Stage("stop", msg.M("restore.stage.stop"), stepkit.Each(held, func(node string) engine.Step {
 			return pl.service.MaskAndStop(node, rollbackServing(pl.In), rollbackWrites(pl.In))
 		})...)
 		p.Stage("stopped", msg.M("restore.stage.stopped"), stepkit.Each(held, pl.service.VerifyStopped)...)
 	}
-	p.Stage("restored-aside", msg.M("rollback.stage.restored-aside"), stepkit.Each(u.BegunOn(StepPlace), undo.setRestoredAside)...)
+	p.Stage("restored-aside", msg.M("rollback.stage.restored-aside"), stepkit.Each(u.BegunOn(planning.StepPlace), undo.setRestoredAside)...)
 	var back, units []engine.Step
 	for _, node := range u.Hosts() {
-		if u.HasBegun(StepAside, node) || u.HasBegun(StepPlace, node) {
+		if u.HasBegun(planning.StepAside, node) || u.HasBegun(planning.StepPlace, node) {
 			back = append(back, undo.moveBack(node)...)
 		}
 		units = append(units, undo.serviceAsBefore(node)...)
@@ -144,9 +145,9 @@ func rollback(pl *planner, r Request) (engine.Plan, error) {
 	if len(back) > 0 {
 		p.Stage("data-back", msg.M("rollback.stage.data-back"), undo.proveBack())
 	}
-	p.Stage("env", msg.M("rollback.stage.env"), stepkit.Each(u.BegunOn(StepEnv), undo.revertEnv)...)
+	p.Stage("env", msg.M("rollback.stage.env"), stepkit.Each(u.BegunOn(planning.StepEnv), undo.revertEnv)...)
 	if pl.In.Operated() {
-		p.Stage("manifests", msg.M("command.manifests-back"), stepkit.Each(u.BegunOn(StepStart), func(node string) engine.Step {
+		p.Stage("manifests", msg.M("command.manifests-back"), stepkit.Each(u.BegunOn(planning.StepStart), func(node string) engine.Step {
 			return pl.service.MoveManifests("back", node, u.Request.Tag)
 		})...)
 	}
@@ -154,11 +155,11 @@ func rollback(pl *planner, r Request) (engine.Plan, error) {
 	undo.revertKubernetesCerts(p)
 	undo.deleteJoinKeys(p)
 	p.Stage("address-certs", msg.M("rollback.stage.address-certs"), undo.revertAddressCerts()...)
-	p.Stage("kube", msg.M("rollback.stage.kube"), stepkit.Each(u.BegunOn(StepKube), undo.revertKubeAddresses)...)
-	p.Stage("address", msg.M("rollback.stage.address"), stepkit.Each(u.BegunOn(StepAddress), undo.revertPeerURLs)...)
+	p.Stage("kube", msg.M("rollback.stage.kube"), stepkit.Each(u.BegunOn(planning.StepKube), undo.revertKubeAddresses)...)
+	p.Stage("address", msg.M("rollback.stage.address"), stepkit.Each(u.BegunOn(planning.StepAddress), undo.revertPeerURLs)...)
 	p.Stage("encryption-config", msg.M("rollback.stage.encryption-config"), stepkit.Encryption(undo).Revert()...)
 	p.Stage("units", msg.M("rollback.stage.units"), units...)
-	p.Stage("api-list", msg.M("servers.stage.back"), stepkit.Each(query.Without(u.BegunOn(StepAPIEtcd), alone), undo.revertEndpoints)...)
+	p.Stage("api-list", msg.M("servers.stage.back"), stepkit.Each(query.Without(u.BegunOn(planning.StepAPIEtcd), alone), undo.revertEndpoints)...)
 	// An API server on an empty cluster makes the kubelets stop every workload. The next restore starts them.
 	if u.Verdict.State != etcdops.ClusterReplaced {
 		p.Stage("api-on", msg.M("stage.api-on"), pl.api.Start(off)...)
@@ -173,19 +174,19 @@ func rollback(pl *planner, r Request) (engine.Plan, error) {
 
 // newRollback is newPlan for a rollback: its basis is the facts of now beside
 // the run that is taken back, while the steps work from the facts of then.
-func (pl *planner) newRollback(r Request) *draft {
+func (pl *planner) newRollback(r planning.Request) *draft {
 	now, verdict := pl.Live.Latest()
 	u := pl.In.Undone
 	p := newPlan(pl, r, msg.M("rollback.title", "run", u.Run, "what", u.Title))
 	p.Undoes(u.Run, u.Seq)
-	p.Basis(stripJournals(Stored{Facts: now, Verdict: verdict, Undone: pl.In.Stored.Undone}))
+	p.Basis(stripJournals(planning.Stored{Facts: now, Verdict: verdict, Undone: pl.In.Stored.Undone}))
 	p.Identity(rollbackIdentity(pl.In, now))
 	p.FactsAt(now.CollectedAt)
-	p.Estimate(Estimate(etcdops.ProcedureRollback, 1))
+	p.Estimate(Estimate(nodeops.ProcedureRollback, 1))
 	switch {
-	case len(u.BegunOn(StepPlace)) > 0:
+	case len(u.BegunOn(planning.StepPlace)) > 0:
 		p.Kept(msg.M("rollback.kept", "aside", pl.In.AsideSuffix()))
-	case len(u.BegunOn(StepAside)) > 0:
+	case len(u.BegunOn(planning.StepAside)) > 0:
 		p.Kept(msg.M("rollback.kept.back"))
 	default:
 		p.Kept(msg.M("rollback.kept.untouched"))
@@ -201,7 +202,7 @@ func (pl *planner) newRollback(r Request) *draft {
 // that back: an etcd that starts without quorum responds to nothing.
 func listStoppedSurvivors(in *planning.Input) (labels []string) {
 	for _, m := range in.Undone.Verdict.Members {
-		if m.State == etcdops.StateNoQuorum && in.Undone.HasBegun(StepStop, m.Node) {
+		if m.State == nodeops.StateNoQuorum && in.Undone.HasBegun(planning.StepStop, m.Node) {
 			labels = append(labels, in.Label(m.Node))
 		}
 	}
@@ -233,7 +234,7 @@ func rollbackIdentity(in *planning.Input, f etcdops.Facts) string {
 // laterTag finds something that a later run than the one of tag left beside a
 // node's data or env file: what was set aside, or kept. Directories that a
 // restore only prepared (….new) changed nothing.
-func laterTag(n etcdops.NodeFacts, tag, own string) string {
+func laterTag(n nodeops.NodeFacts, tag, own string) string {
 	for _, path := range slices.Concat(n.Asides, n.Kept) {
 		base := path[strings.LastIndex(path, "/")+1:]
 		_, rest, ok := strings.Cut(base, "novatui-")

@@ -5,7 +5,8 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
@@ -25,7 +26,7 @@ func (sb rollbackSteps) revertEnv(node string) engine.Step {
 		was = "" // there was no such file
 	}
 	asBefore := func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
-		found, err := stepkit.RunAndParse(ctx, x, node, sums, etcdops.ParseSums, "inspecting the env file on")
+		found, err := stepkit.RunAndParse(ctx, x, node, sums, nodeops.ParseSums, "inspecting the env file on")
 		return stepkit.DoneIf(found[h.Settings().File()].SHA256 == was, err)
 	}
 	return engine.Step{
@@ -47,10 +48,10 @@ func (sb rollbackSteps) revertPeerURLs(node string) engine.Step {
 
 // revertKubeAddresses puts the old addresses back into the files of Kubernetes.
 func (sb rollbackSteps) revertKubeAddresses(node string) engine.Step {
-	var back []etcdops.Move
+	var back []etcdconf.Move
 	for _, m := range sb.In.Facts.Moves() {
 		if slices.Contains(sb.In.Undone.Targets(), m.Node) {
-			back = append(back, etcdops.Move{Node: m.Node, Old: m.New, New: m.Old})
+			back = append(back, etcdconf.Move{Node: m.Node, Old: m.New, New: m.Old})
 		}
 	}
 	set, check, err := sb.Host(node).Plane().RevertAddresses(back, sb.In.Undone.Request.Tag, sb.In.Request.Tag)
@@ -59,7 +60,7 @@ func (sb rollbackSteps) revertKubeAddresses(node string) engine.Step {
 
 // revertAddressCerts puts the certificates back that a run has replaced because of new addresses.
 func (sb rollbackSteps) revertAddressCerts() []engine.Step {
-	if sb.In.Undone.Request.Procedure == etcdops.ProcedureRenew {
+	if sb.In.Undone.Request.Procedure == nodeops.ProcedureRenew {
 		return nil // revertRenewedCert does it
 	}
 	var steps []engine.Step
@@ -73,19 +74,19 @@ func (sb rollbackSteps) revertAddressCerts() []engine.Step {
 	return steps
 }
 
-func (sb rollbackSteps) revertAddressCert(node string, c etcdops.CertFacts) engine.Step {
+func (sb rollbackSteps) revertAddressCert(node string, c nodeops.CertFacts) engine.Step {
 	h := sb.Host(node)
 	spec, _ := h.Certs().Of(c.Use)
 	back, err := h.FileBack(c.Path, sb.In.Undone.Request.Tag, sb.In.Request.Tag)
 	show, showErr := h.Certs().Show(spec)
 	show.Quiet = true
 	return engine.Step{
-		ID: planning.StepID(StepKind("cert-back-"+c.Use), node), Node: node, Effect: remote.Change,
+		ID: planning.StepID(planning.StepKind("cert-back-"+c.Use), node), Node: node, Effect: remote.Change,
 		Title: msg.M("step.address-cert-back.title", "path", c.Path, "node", node), Why: msg.M("step.address-cert-back.why"), IfItFails: msg.M("step.env.fail"),
 		Commands: []engine.NodeCommand{sb.On(node, back, err)},
 		Checks:   []engine.NodeCommand{sb.On(node, show, showErr)},
 		Guards:   sb.GuardIdentity(node),
-		Probe: stepkit.ProbeCert(node, spec, show, func(now etcdops.CertFacts) bool {
+		Probe: stepkit.ProbeCert(node, spec, show, func(now nodeops.CertFacts) bool {
 			return now.NotAfter.Equal(c.NotAfter) && slices.Equal(now.SANs, c.SANs)
 		}),
 	}
@@ -100,11 +101,11 @@ func (sb rollbackSteps) revertRenewedCert(r query.Renewal) engine.Step {
 	h, run := sb.Host(r.Node), sb.In.Undone.Request.Tag
 	show, err := h.Certs().Show(r.Spec)
 	s := engine.Step{
-		ID: planning.StepID(StepKind("cert-back-"+r.Spec.Use), r.Node), Node: r.Node, Effect: remote.Change,
+		ID: planning.StepID(planning.StepKind("cert-back-"+r.Spec.Use), r.Node), Node: r.Node, Effect: remote.Change,
 		Title: msg.M("step.cert-back.title", "path", r.Spec.Path, "node", r.Node), Why: msg.M("step.cert-back.why"), IfItFails: msg.M("step.cert.fail"),
 		Checks: []engine.NodeCommand{sb.On(r.Node, stepkit.Quiet(show), err)},
 		Guards: sb.Guards(oldCertsValid(sb.In), sb.In.RequireIdentity([]string{r.Node})),
-		Probe: stepkit.ProbeCert(r.Node, r.Spec, stepkit.Quiet(show), func(c etcdops.CertFacts) bool {
+		Probe: stepkit.ProbeCert(r.Node, r.Spec, stepkit.Quiet(show), func(c nodeops.CertFacts) bool {
 			return c.NotAfter.Equal(r.Spec.After) && c.KeyMatches != nil && *c.KeyMatches
 		}),
 	}

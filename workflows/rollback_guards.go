@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
@@ -31,7 +32,7 @@ func rollbackGuards(in *planning.Input) []guard.Rule {
 		rollbackServing(in),
 		rollbackWrites(in),
 	}
-	if in.Undone.Request.Procedure == etcdops.ProcedureRenew {
+	if in.Undone.Request.Procedure == nodeops.ProcedureRenew {
 		rules = append(rules, oldCertsValid(in))
 	}
 	if in.Operated() {
@@ -47,7 +48,7 @@ func rollbackGuards(in *planning.Input) []guard.Rule {
 func rollbackPossible(in *planning.Input) guard.Rule {
 	return guard.Rule{ID: "rollback-possible", Evaluate: func(f etcdops.Facts, v etcdops.Verdict) guard.Result {
 		u := in.Undone
-		if !slices.Contains([]etcdops.Procedure{etcdops.ProcedureRejoin, etcdops.ProcedureJoin, etcdops.ProcedureRemove}, u.Request.Procedure) {
+		if !slices.Contains([]nodeops.Procedure{nodeops.ProcedureRejoin, nodeops.ProcedureJoin, nodeops.ProcedureRemove}, u.Request.Procedure) {
 			return guard.Pass(msg.M("guard.rollback-possible.pass"))
 		}
 		var healthy []string
@@ -77,23 +78,23 @@ func rollbackPossible(in *planning.Input) guard.Rule {
 // members leave.
 func membershipSince(in *planning.Input, f etcdops.Facts) string {
 	r := in.Undone.Request
-	if r.Procedure != etcdops.ProcedureRejoin && len(leftSince(in, f)) > 0 {
+	if r.Procedure != nodeops.ProcedureRejoin && len(leftSince(in, f)) > 0 {
 		return "left"
 	}
-	if r.Procedure == etcdops.ProcedureRemove {
+	if r.Procedure == nodeops.ProcedureRemove {
 		return ""
 	}
 	how := membershipChange(in, f, r.Nodes[0])
-	if r.Procedure == etcdops.ProcedureJoin && how == "" && !sameAsBefore(in, f) {
+	if r.Procedure == nodeops.ProcedureJoin && how == "" && !sameAsBefore(in, f) {
 		how = "added"
 	}
 	return how
 }
 
 // leftSince are the members that are in the membership no more since the facts that w rests on.
-func leftSince(in *planning.Input, f etcdops.Facts) []etcdops.Member {
-	return slices.DeleteFunc(slices.Clone(in.Facts.Members), func(m etcdops.Member) bool {
-		return slices.ContainsFunc(f.Members, func(o etcdops.Member) bool { return o.ID == m.ID })
+func leftSince(in *planning.Input, f etcdops.Facts) []nodeops.Member {
+	return slices.DeleteFunc(slices.Clone(in.Facts.Members), func(m nodeops.Member) bool {
+		return slices.ContainsFunc(f.Members, func(o nodeops.Member) bool { return o.ID == m.ID })
 	})
 }
 
@@ -102,8 +103,8 @@ func leftSince(in *planning.Input, f etcdops.Facts) []etcdops.Member {
 // as a new one. Empty while neither is so.
 func membershipChange(in *planning.Input, f etcdops.Facts, node string) string {
 	old, listed := in.Facts.MemberOf(node)
-	here := func(m etcdops.Member) bool { return m.ID == old.ID }
-	added := func(m etcdops.Member) bool { return m.ID != old.ID && query.SharesPeerURL(m, in.Node(node)) }
+	here := func(m nodeops.Member) bool { return m.ID == old.ID }
+	added := func(m nodeops.Member) bool { return m.ID != old.ID && query.SharesPeerURL(m, in.Node(node)) }
 	switch {
 	case listed && !slices.ContainsFunc(f.Members, here):
 		return "removed"
@@ -118,16 +119,16 @@ func membershipChange(in *planning.Input, f etcdops.Facts, node string) string {
 func oldDataThere(in *planning.Input) guard.Rule {
 	return guard.Rule{ID: "old-data-there", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
 		u := in.Undone
-		for _, node := range u.BegunOn(StepAside) {
+		for _, node := range u.BegunOn(planning.StepAside) {
 			n, _ := f.NodeByName(node)
 			for _, d := range in.Host(node).StateDirs() {
 				if wasFree(d) || !n.Reachable {
 					continue // there was nothing; hosts-reachable speaks of the others
 				}
-				aside := etcdops.AsidePath(d, u.Request.Tag)
+				aside := nodeops.AsidePath(d, u.Request.Tag)
 				lies := slices.Contains(n.Asides, aside) || slices.Contains(n.Asides, aside+".part")
 				now := dirNow(n, d)
-				inPlace := !u.HasBegun(StepPlace, node) && now.Exists && !now.Empty && now.HasMember == d.HasMember
+				inPlace := !u.HasBegun(planning.StepPlace, node) && now.Exists && !now.Empty && now.HasMember == d.HasMember
 				if !lies && !inPlace {
 					return guard.Block(msg.M("guard.old-data-there.block", "node", node, "aside", aside, "path", d.Path))
 				}
@@ -138,10 +139,10 @@ func oldDataThere(in *planning.Input) guard.Rule {
 }
 
 // wasFree reports whether a directory held nothing when the run began.
-func wasFree(d etcdops.DirFacts) bool { return !d.Exists || d.Empty }
+func wasFree(d nodeops.DirFacts) bool { return !d.Exists || d.Empty }
 
 // dirNow is a state directory as it is now.
-func dirNow(n etcdops.NodeFacts, d etcdops.DirFacts) etcdops.DirFacts {
+func dirNow(n nodeops.NodeFacts, d nodeops.DirFacts) nodeops.DirFacts {
 	if n.WAL.Path == d.Path && n.Data.Path != d.Path {
 		return n.WAL
 	}
@@ -156,7 +157,7 @@ func envOurs(in *planning.Input) guard.Rule {
 		if u.PreparedDrill() {
 			return judgeDrillChanges(f)
 		}
-		for _, node := range u.BegunOn(StepEnv) {
+		for _, node := range u.BegunOn(planning.StepEnv) {
 			n, _ := f.NodeByName(node)
 			then := in.Node(node).Env
 			if !n.Reachable || n.Env.SHA256 == then.SHA256 {
@@ -193,13 +194,13 @@ func laterChanges(in *planning.Input) guard.Rule {
 // again.
 func rollbackHealthy(in *planning.Input) guard.Rule {
 	return guard.Rule{ID: "rollback-healthy", Evaluate: func(_ etcdops.Facts, v etcdops.Verdict) guard.Result {
-		for _, node := range in.Undone.BegunOn(StepRestart) {
+		for _, node := range in.Undone.BegunOn(planning.StepRestart) {
 			m, ok := v.MemberOn(node)
 			if ok && m.Healthy && !in.Node(node).Service.Up() {
 				return guard.Block(msg.M("guard.rollback-healthy.block", "member", in.Label(node), "node", node))
 			}
 		}
-		for _, node := range in.Undone.BegunOn(StepAddress) {
+		for _, node := range in.Undone.BegunOn(planning.StepAddress) {
 			if m, ok := v.MemberOn(node); ok && m.Healthy {
 				return guard.Block(msg.M("guard.rollback-healthy.address", "member", in.Label(node), "node", node))
 			}
@@ -255,11 +256,11 @@ func rollbackWrites(in *planning.Input) guard.Rule {
 func oldDataBack(in *planning.Input) guard.Rule {
 	return guard.Rule{ID: "old-data-back", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
 		u := in.Undone
-		for _, node := range u.BegunOn(StepAside) {
+		for _, node := range u.BegunOn(planning.StepAside) {
 			n, _ := f.NodeByName(node)
 			for _, d := range in.Host(node).StateDirs() {
 				if !n.Reachable || stillAside(in, n, d) {
-					return guard.Block(msg.M("guard.old-data-back.block", "node", node, "aside", etcdops.AsidePath(d, u.Request.Tag)))
+					return guard.Block(msg.M("guard.old-data-back.block", "node", node, "aside", nodeops.AsidePath(d, u.Request.Tag)))
 				}
 			}
 		}
@@ -269,8 +270,8 @@ func oldDataBack(in *planning.Input) guard.Rule {
 
 // stillAside reports whether a directory has yet to be put back. One that held nothing is back when the restored
 // log has left it: what etcd wrote there after the plan was made stays aside.
-func stillAside(in *planning.Input, n etcdops.NodeFacts, d etcdops.DirFacts) bool {
-	return slices.Contains(n.Asides, etcdops.AsidePath(d, in.Undone.Request.Tag)) &&
+func stillAside(in *planning.Input, n nodeops.NodeFacts, d nodeops.DirFacts) bool {
+	return slices.Contains(n.Asides, nodeops.AsidePath(d, in.Undone.Request.Tag)) &&
 		(!wasFree(d) || n.HasLog() != in.Node(n.Node).HasLog())
 }
 
@@ -284,13 +285,13 @@ func oldCertsValid(in *planning.Input) guard.Rule {
 	return guard.Rule{ID: "old-certs-valid", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
 		for _, r := range renewedCerts(in) {
 			n, _ := f.NodeByName(r.Node)
-			if f.Expired(n, etcdops.CertFacts{NotAfter: r.Spec.After}) {
+			if f.Expired(n, nodeops.CertFacts{NotAfter: r.Spec.After}) {
 				return guard.Block(msg.M("guard.old-certs-valid.block", "path", r.Spec.Path, "node", r.Node, "date", query.FormatDate(r.Spec.After)))
 			}
 		}
 		for _, r := range listReplacedKubeCerts(in.Undone) {
 			for _, c := range r.Certs {
-				if f.Expired(query.Node(f, r.Node), etcdops.CertFacts{NotAfter: c.NotAfter}) {
+				if f.Expired(query.Node(f, r.Node), nodeops.CertFacts{NotAfter: c.NotAfter}) {
 					return guard.Block(msg.M("guard.old-certs-valid.kubernetes", "path", c.Path, "node", r.Node, "date", query.FormatDate(c.NotAfter)))
 				}
 			}
@@ -302,7 +303,7 @@ func oldCertsValid(in *planning.Input) guard.Rule {
 // renewedCerts returns the certificates that the run which is taken back may have replaced.
 func renewedCerts(in *planning.Input) []query.Renewal {
 	u := in.Undone
-	if u.Request.Procedure != etcdops.ProcedureRenew {
+	if u.Request.Procedure != nodeops.ProcedureRenew {
 		return nil
 	}
 	return slices.DeleteFunc(query.Renewals(u.Facts, u.Request.Nodes), func(r query.Renewal) bool {

@@ -6,6 +6,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
 )
@@ -14,8 +16,8 @@ const guardAside = "/var/lib/etcd/data.novatui-" + guardTag
 
 // rollback returns the planner that takes the requested run back.
 func (c *guardState) rollback() *planner {
-	undone := &Undone{Run: "run-1", Request: c.request, Facts: c.base.Facts, Verdict: c.base.Verdict, Begun: c.begun, Done: c.done}
-	return newPlanner(nil, Stored{Facts: c.Facts, Verdict: c.verdict, Undone: undone}, Request{Tag: "20261104-090000"})
+	undone := &planning.Undone{Run: "run-1", Request: c.request, Facts: c.base.Facts, Verdict: c.base.Verdict, Begun: c.begun, Done: c.done}
+	return newPlanner(nil, planning.Stored{Facts: c.Facts, Verdict: c.verdict, Undone: undone}, planning.Request{Tag: "20261104-090000"})
 }
 
 func dropMember(c *guardState) { c.Members = slices.Delete(c.Members, 1, 2) }
@@ -31,7 +33,7 @@ func confirmLocally(c *guardState) {
 
 // drill makes the run one that has prepared a drill on staging.
 func drill(c *guardState) {
-	c.request.Procedure, c.Config.Environment = etcdops.ProcedurePractice, "staging"
+	c.request.Procedure, c.Config.Environment = nodeops.ProcedurePractice, "staging"
 	for i := range c.Nodes {
 		c.Nodes[i].Host.Staging = true
 	}
@@ -40,7 +42,7 @@ func drill(c *guardState) {
 var rollbackRows = []guardRow{
 	{
 		Func: "rollbackPossible", ID: "rollback-possible",
-		Setup: func(c *guardState) { c.plan(etcdops.ProcedureRejoin) },
+		Setup: func(c *guardState) { c.plan(nodeops.ProcedureRejoin) },
 		Rule:  func(c *guardState) guard.Rule { return rollbackPossible(c.rollback().In) },
 		Cases: []guardCase{
 			refuses("removed", "rollback-possible.removed", dropMember),
@@ -52,21 +54,24 @@ var rollbackRows = []guardRow{
 				confirmLocally(c)
 				c.verdict.Members[1].Node, c.verdict.Members[1].Healthy = "", true
 			}),
-			passes("a removal that has removed nobody", "rollback-possible.pass", func(c *guardState) { c.base.Facts.Members = c.base.Facts.Members[:1]; c.plan(etcdops.ProcedureRemove) }),
-			passes("another machine has joined", "rollback-possible.pass", func(c *guardState) { c.Members = append(c.Members, etcdops.Member{ID: "a4"}) }),
-			refuses("a removal has removed", "rollback-possible.left", func(c *guardState) { dropMember(c); c.plan(etcdops.ProcedureRemove) }),
+			passes("a removal that has removed nobody", "rollback-possible.pass", func(c *guardState) { c.base.Facts.Members = c.base.Facts.Members[:1]; c.plan(nodeops.ProcedureRemove) }),
+			passes("another machine has joined", "rollback-possible.pass", func(c *guardState) { c.Members = append(c.Members, nodeops.Member{ID: "a4"}) }),
+			refuses("a removal has removed", "rollback-possible.left", func(c *guardState) { dropMember(c); c.plan(nodeops.ProcedureRemove) }),
 			refuses("a join has added", "rollback-possible.added", func(c *guardState) {
-				c.Members = append(c.Members, etcdops.Member{ID: "a4"})
-				c.plan(etcdops.ProcedureJoin)
+				c.Members = append(c.Members, nodeops.Member{ID: "a4"})
+				c.plan(nodeops.ProcedureJoin)
 			}),
-			passes("a join that has not begun", "rollback-possible.pass", func(c *guardState) { c.plan(etcdops.ProcedureJoin) }),
-			passes("a restore", "rollback-possible.pass", func(c *guardState) { dropMember(c); c.plan(etcdops.ProcedureRestore) }),
+			passes("a join that has not begun", "rollback-possible.pass", func(c *guardState) { c.plan(nodeops.ProcedureJoin) }),
+			passes("a restore", "rollback-possible.pass", func(c *guardState) { dropMember(c); c.plan(nodeops.ProcedureRestore) }),
 		},
 	},
 	{
 		Func: "oldDataThere", ID: "old-data-there",
-		Setup: func(c *guardState) { c.begin(StepAside, StepPlace); c.node().Asides = []string{guardAside} },
-		Rule:  func(c *guardState) guard.Rule { return oldDataThere(c.rollback().In) },
+		Setup: func(c *guardState) {
+			c.begin(planning.StepAside, planning.StepPlace)
+			c.node().Asides = []string{guardAside}
+		},
+		Rule: func(c *guardState) guard.Rule { return oldDataThere(c.rollback().In) },
 		Cases: []guardCase{
 			refuses("moved away", "old-data-there.block", func(c *guardState) { c.node().Asides = nil }),
 			passes("partly moved", "old-data-there.pass", func(c *guardState) { c.node().Asides[0] += ".part" }),
@@ -77,7 +82,7 @@ var rollbackRows = []guardRow{
 	},
 	{
 		Func: "oldDataThere", ID: "old-data-there",
-		Setup: func(c *guardState) { c.begin(StepAside) },
+		Setup: func(c *guardState) { c.begin(planning.StepAside) },
 		Rule:  func(c *guardState) guard.Rule { return oldDataThere(c.rollback().In) },
 		Cases: []guardCase{
 			refuses("deleted", "old-data-there.block", func(c *guardState) { c.node().Data.Exists = false }),
@@ -87,11 +92,11 @@ var rollbackRows = []guardRow{
 	},
 	{
 		Func: "envOurs", ID: "env-ours",
-		Setup: func(c *guardState) { c.begin(StepEnv) },
+		Setup: func(c *guardState) { c.begin(planning.StepEnv) },
 		Rule:  func(c *guardState) guard.Rule { return envOurs(c.rollback().In) },
 		Cases: []guardCase{
 			refuses("edited", "env-ours.block", func(c *guardState) { c.node().Env.SHA256, c.node().Env.Values["ETCD_DEBUG"] = "edited", "true" }),
-			passes("unreachable", "env-ours.pass", func(c *guardState) { c.node().Env = etcdops.EnvFacts{}; disconnect(c) }),
+			passes("unreachable", "env-ours.pass", func(c *guardState) { c.node().Env = etcdconf.EnvFacts{}; disconnect(c) }),
 			passes("edited in a drill", "practice.undone", func(c *guardState) { c.node().Env.SHA256 = "edited"; drill(c) }),
 		},
 	},
@@ -107,29 +112,29 @@ var rollbackRows = []guardRow{
 	},
 	{
 		Func: "rollbackHealthy", ID: "rollback-healthy",
-		Setup: func(c *guardState) { c.planned().Service.State = etcdops.ServiceFailed },
+		Setup: func(c *guardState) { c.planned().Service.State = nodeops.ServiceFailed },
 		Rule:  func(c *guardState) guard.Rule { return rollbackHealthy(c.rollback().In) },
 		Cases: []guardCase{
-			refuses("healthy after a restart", "rollback-healthy.block", func(c *guardState) { c.begin(StepRestart) }),
-			refuses("healthy at its new address", "rollback-healthy.address", func(c *guardState) { c.begin(StepAddress) }),
-			passes("still down", "rollback-healthy.pass", func(c *guardState) { c.begin(StepRestart, StepAddress); c.stop(1) }),
-			passes("it ran before", "rollback-healthy.pass", func(c *guardState) { c.begin(StepRestart); c.planned().Service.State = etcdops.ServiceRunning }),
+			refuses("healthy after a restart", "rollback-healthy.block", func(c *guardState) { c.begin(planning.StepRestart) }),
+			refuses("healthy at its new address", "rollback-healthy.address", func(c *guardState) { c.begin(planning.StepAddress) }),
+			passes("still down", "rollback-healthy.pass", func(c *guardState) { c.begin(planning.StepRestart, planning.StepAddress); c.stop(1) }),
+			passes("it ran before", "rollback-healthy.pass", func(c *guardState) { c.begin(planning.StepRestart); c.planned().Service.State = nodeops.ServiceRunning }),
 		},
 	},
 	{
 		Func: "rollbackServing", ID: "rollback-serving",
 		Setup: func(c *guardState) {
-			c.begin(StepPlace)
+			c.begin(planning.StepPlace)
 			c.base.Verdict.Quorum.Holds, c.base.Verdict.Headline = false, msg.Raw("no quorum")
 		},
 		Rule: func(c *guardState) guard.Rule { return rollbackServing(c.rollback().In) },
 		Cases: []guardCase{
-			asks("the restored cluster serves", "rollback-serving.block", func(c *guardState) { c.begin(StepStart) }),
-			passes("it has no quorum", "rollback-serving.pass", func(c *guardState) { c.begin(StepStart); c.stop(0, 1) }),
-			passes("the old one served too", "rollback-serving.pass", func(c *guardState) { c.begin(StepStart); c.base.Verdict.Quorum.Holds = true }),
-			asks("the old one was empty", "rollback-serving.empty", func(c *guardState) { c.begin(StepStart); c.base.Verdict.State = etcdops.ClusterReplaced }),
+			asks("the restored cluster serves", "rollback-serving.block", func(c *guardState) { c.begin(planning.StepStart) }),
+			passes("it has no quorum", "rollback-serving.pass", func(c *guardState) { c.begin(planning.StepStart); c.stop(0, 1) }),
+			passes("the old one served too", "rollback-serving.pass", func(c *guardState) { c.begin(planning.StepStart); c.base.Verdict.Quorum.Holds = true }),
+			asks("the old one was empty", "rollback-serving.empty", func(c *guardState) { c.begin(planning.StepStart); c.base.Verdict.State = etcdops.ClusterReplaced }),
 			warns("the old one was empty, and this one has no quorum", "rollback-serving.empty", func(c *guardState) {
-				c.begin(StepStart)
+				c.begin(planning.StepStart)
 				c.stop(0, 1)
 				c.base.Verdict.State = etcdops.ClusterReplaced
 			}),
@@ -137,17 +142,17 @@ var rollbackRows = []guardRow{
 	},
 	{
 		Func: "rollbackWrites", ID: "rollback-writes",
-		Setup: func(c *guardState) { c.begin(StepPlace) },
+		Setup: func(c *guardState) { c.begin(planning.StepPlace) },
 		Rule:  func(c *guardState) guard.Rule { return rollbackWrites(c.rollback().In) },
 		Cases: []guardCase{
-			asks("started", "rollback-writes.block", func(c *guardState) { c.begin(StepStart) }),
-			warns("drill", "practice.writes", func(c *guardState) { c.begin(StepStart); drill(c) }),
-			asks("drill, no longer staging", "practice.real-writes", func(c *guardState) { c.begin(StepStart); drill(c); c.Config.Environment = "production" }),
+			asks("started", "rollback-writes.block", func(c *guardState) { c.begin(planning.StepStart) }),
+			warns("drill", "practice.writes", func(c *guardState) { c.begin(planning.StepStart); drill(c) }),
+			asks("drill, no longer staging", "practice.real-writes", func(c *guardState) { c.begin(planning.StepStart); drill(c); c.Config.Environment = "production" }),
 		},
 	},
 	{
 		Func: "oldDataBack", ID: "old-data-back",
-		Setup: func(c *guardState) { c.begin(StepAside) },
+		Setup: func(c *guardState) { c.begin(planning.StepAside) },
 		Rule:  func(c *guardState) guard.Rule { return oldDataBack(c.rollback().In) },
 		Cases: []guardCase{
 			refuses("still aside", "old-data-back.block", func(c *guardState) { c.node().Asides = []string{guardAside} }),
@@ -164,7 +169,7 @@ var rollbackRows = []guardRow{
 	{
 		Func: "oldCertsValid", ID: "old-certs-valid",
 		Setup: func(c *guardState) {
-			c.plan(etcdops.ProcedureRenew)
+			c.plan(nodeops.ProcedureRenew)
 			c.begin(planning.CertKind("server"))
 			withCerts(&c.base.Facts, c.CollectedAt.Add(time.Hour))
 		},
@@ -181,7 +186,7 @@ var rollbackRows = []guardRow{
 	},
 	{
 		Func: "notRolledOut", ID: "not-rolled-out",
-		Setup: func(c *guardState) { c.begin(StepStop) },
+		Setup: func(c *guardState) { c.begin(planning.StepStop) },
 		Rule:  func(c *guardState) guard.Rule { return notRolledOut(c.rollback().In) },
 		Cases: []guardCase{
 			refuses("new revision", "not-rolled-out.block", func(c *guardState) { c.node().Env.SHA256 = "new" }),

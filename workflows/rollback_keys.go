@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/workflows/engine"
@@ -49,7 +49,7 @@ func (sb rebuildSteps) DeleteBackupCopies() []engine.Step {
 // of etcd.
 func (sb rollbackSteps) deleteJoinKeys(p *draft) {
 	u := sb.In.Undone
-	if u.Request.Procedure != etcdops.ProcedureJoin {
+	if u.Request.Procedure != nodeops.ProcedureJoin {
 		return
 	}
 	var steps []engine.Step

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -36,8 +37,8 @@ func (sb rollbackSteps) setRestoredAside(node string) engine.Step {
 	dirs := h.StateDirs()
 	var paths []string
 	for _, d := range dirs {
-		mine := etcdops.AsidePath(d, sb.In.Request.Tag)
-		paths = append(paths, d.Actual(), etcdops.AsidePath(d, tag), mine+".part")
+		mine := nodeops.AsidePath(d, sb.In.Request.Tag)
+		paths = append(paths, d.Actual(), nodeops.AsidePath(d, tag), mine+".part")
 		move, err := h.MoveAside(d, sb.In.Request.Tag)
 		s.Commands = append(s.Commands, sb.On(node, move, err))
 	}
@@ -92,7 +93,7 @@ func (sb rollbackSteps) moveBack(node string) []engine.Step {
 			sb.In.RequireIdentity([]string{node}),
 		),
 	}
-	var dirs []etcdops.DirFacts
+	var dirs []nodeops.DirFacts
 	var paths []string
 	for _, d := range h.StateDirs() {
 		switch {
@@ -106,7 +107,7 @@ func (sb rollbackSteps) moveBack(node string) []engine.Step {
 			s.Commands = append(s.Commands, sb.On(node, back, err))
 		}
 		dirs = append(dirs, d)
-		paths = append(paths, d.Actual(), etcdops.AsidePath(d, tag), etcdops.AsidePath(d, tag)+".part")
+		paths = append(paths, d.Actual(), nodeops.AsidePath(d, tag), nodeops.AsidePath(d, tag)+".part")
 	}
 	if len(dirs) == 0 {
 		return nil
@@ -135,7 +136,7 @@ func (sb rollbackSteps) withdraw(node string) engine.Step {
 	take, err := h.Withdraw(tag)
 	paths := []string{h.RunDir(tag)}
 	for _, d := range h.StateDirs() {
-		paths = append(paths, etcdops.StagingPath(d, tag))
+		paths = append(paths, nodeops.StagingPath(d, tag))
 	}
 	s := engine.Step{
 		ID: planning.StepID("withdraw", node), Node: node, Effect: remote.Change,
@@ -175,7 +176,7 @@ func (sb rollbackSteps) proveBack() engine.Step {
 func (sb rollbackSteps) serviceAsBefore(node string) []engine.Step {
 	h, u := sb.Host(node), sb.In.Undone
 	was := sb.In.Node(node).Service
-	held, restarted := u.HasBegun(StepStop, node), u.HasBegun(StepRestart, node)
+	held, restarted := u.HasBegun(planning.StepStop, node), u.HasBegun(planning.StepRestart, node)
 	if !held && !restarted {
 		return nil
 	}
@@ -209,7 +210,7 @@ func (sb rollbackSteps) serviceAsBefore(node string) []engine.Step {
 	}
 	s.Commands = sb.OnAll(node, commands)
 	stays := h.Service().HeldAfterBack(was, up)
-	asBefore := func(now etcdops.ServiceFacts) bool { return now.Held == stays && now.Up() == up }
+	asBefore := func(now nodeops.ServiceFacts) bool { return now.Held == stays && now.Up() == up }
 	s.Probe = func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
 		now, err := stepkit.Service(sb).ReadState(ctx, x, node, show)
 		return stepkit.DoneIf(asBefore(now), err)
@@ -218,7 +219,7 @@ func (sb rollbackSteps) serviceAsBefore(node string) []engine.Step {
 		return live.Poll(ctx, x, stepkit.UnitLimit, live.PollInterval, msg.M("wait.verified"), func(ctx context.Context) (bool, error) {
 			now, err := stepkit.Service(sb).ReadState(ctx, x, node, show)
 			// What did not work before may end as soon as it is started.
-			again := up && now.State == etcdops.ServiceFailed && now.Held == stays
+			again := up && now.State == nodeops.ServiceFailed && now.Held == stays
 			return asBefore(now) || again, err
 		})
 	}
@@ -286,13 +287,13 @@ func verifyAsBefore(in *planning.Input, f etcdops.Facts, v etcdops.Verdict) (hel
 			return nil, m
 		}
 	}
-	for _, node := range u.BegunOn(StepAPIEtcd) {
+	for _, node := range u.BegunOn(planning.StepAPIEtcd) {
 		if n, _ := f.NodeByName(node); !slices.Equal(n.APIEtcd, in.Node(node).APIEtcd) {
 			return nil, msg.M("servers.not-back", "node", node)
 		}
 	}
-	if len(u.BegunOn(StepAside)) > 0 {
-		held = append(held, msg.M("proof.rollback.data", "nodes", u.BegunOn(StepAside)))
+	if len(u.BegunOn(planning.StepAside)) > 0 {
+		held = append(held, msg.M("proof.rollback.data", "nodes", u.BegunOn(planning.StepAside)))
 	} else {
 		held = append(held, msg.M("proof.rollback.data-untouched"))
 	}
@@ -304,7 +305,7 @@ func verifyAsBefore(in *planning.Input, f etcdops.Facts, v etcdops.Verdict) (hel
 // describeNotStarted names the members that a rollback has left stopped on purpose, by the reason.
 func describeNotStarted(in *planning.Input, f etcdops.Facts) (said []msg.Msg) {
 	var withoutLog, strangers []string
-	for _, node := range in.Undone.BegunOn(StepStop) {
+	for _, node := range in.Undone.BegunOn(planning.StepStop) {
 		switch {
 		case query.Node(f, node).Service.Up():
 		case isRunningStranger(in, node):
@@ -368,7 +369,7 @@ func membersAsBefore(in *planning.Input, f etcdops.Facts, v etcdops.Verdict) (he
 // isHeldAsBefore reports whether a rollback may leave the service of a node held, or not held.
 func isHeldAsBefore(in *planning.Input, node string, isHeld bool) bool {
 	was := in.Node(node).Service
-	if !in.Undone.HasBegun(StepStop, node) {
+	if !in.Undone.HasBegun(planning.StepStop, node) {
 		return isHeld == was.Held
 	}
 	service := in.Host(node).Service()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
 )
@@ -26,10 +27,10 @@ func TestRollbackStopsAMemberWithoutALog(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f, v := factsOf(3)
 			down(&f, &v, 1, etcdops.Cause{})
-			f.Nodes[1].Service.State = etcdops.ServiceRetrying
+			f.Nodes[1].Service.State = nodeops.ServiceRetrying
 			f.Nodes[1].WAL.HasWAL = c.log
 			node := f.Nodes[1].Node
-			pl := newPlanner(nil, Stored{Facts: f, Verdict: v, Undone: &Undone{Facts: f, Verdict: v, Begun: []string{"stop/" + node}}}, Request{})
+			pl := newPlanner(nil, planning.Stored{Facts: f, Verdict: v, Undone: &planning.Undone{Facts: f, Verdict: v, Begun: []string{"stop/" + node}}}, planning.Request{})
 			steps := rollbackSteps{pl.Builder}.serviceAsBefore(node)
 			if len(steps) != 1 {
 				t.Fatalf("%d steps", len(steps))
@@ -49,24 +50,24 @@ func TestRollbackStopsAMemberWithoutALog(t *testing.T) {
 
 // planBesideEmptyCluster plans the rollback of a run that has stopped all members. The first has the real data and was
 // crashing; the others have founded an empty cluster, and responded.
-func planBesideEmptyCluster(platform etcdops.Platform, hasQuorum bool) *planner {
+func planBesideEmptyCluster(platform nodeops.Platform, hasQuorum bool) *planner {
 	f, v := factsOf(3)
 	f.MembersFrom, f.Members[0].ClientURLs = etcdops.FromLinearizable, nil
 	var begun []string
 	for i := range f.Nodes {
 		n := &f.Nodes[i]
 		n.Platform, n.WAL.HasWAL, n.Data.DBUsedBytes = platform, true, 20<<10
-		n.Endpoint = etcdops.EndpointFacts{Answers: true, Healthy: hasQuorum, DBSize: 20 << 10}
+		n.Endpoint = nodeops.EndpointFacts{Answers: true, Healthy: hasQuorum, DBSize: 20 << 10}
 		begun = append(begun, "stop/"+n.Node)
 	}
 	full := &f.Nodes[0]
-	full.Endpoint, full.Data.DBUsedBytes, full.Service.State = etcdops.EndpointFacts{}, 5<<20, etcdops.ServiceRetrying
-	return newPlanner(nil, Stored{Facts: f, Verdict: v, Undone: &Undone{Facts: f, Verdict: v, Begun: begun}}, Request{})
+	full.Endpoint, full.Data.DBUsedBytes, full.Service.State = nodeops.EndpointFacts{}, 5<<20, nodeops.ServiceRetrying
+	return newPlanner(nil, planning.Stored{Facts: f, Verdict: v, Undone: &planning.Undone{Facts: f, Verdict: v, Begun: begun}}, planning.Request{})
 }
 
 func TestRollbackStartsOnlyOneOfTwoClusters(t *testing.T) {
 	const started, left = "step.unit-up.title", "step.unit-stranger.title"
-	for _, platform := range []etcdops.Platform{etcdops.PlatformSystemd, etcdops.PlatformKubeadm} {
+	for _, platform := range []nodeops.Platform{nodeops.PlatformSystemd, nodeops.PlatformKubeadm} {
 		for hasQuorum, want := range map[bool][]string{true: {left, started, started}, false: {started, left, left}} {
 			pl := planBesideEmptyCluster(platform, hasQuorum)
 			var got []string
@@ -87,9 +88,9 @@ func TestRollbackStartsOnlyOneOfTwoClusters(t *testing.T) {
 }
 
 func TestRollbackAcceptsAStrangerThatAnEarlierVersionStarted(t *testing.T) {
-	in := planBesideEmptyCluster(etcdops.PlatformKubeadm, true).In
+	in := planBesideEmptyCluster(nodeops.PlatformKubeadm, true).In
 	for _, isHeld := range []bool{false, true} {
-		now := planBesideEmptyCluster(etcdops.PlatformKubeadm, true).In.Facts
+		now := planBesideEmptyCluster(nodeops.PlatformKubeadm, true).In.Facts
 		now.Nodes[0].Service.Held, now.Nodes[1].Service.Held = isHeld, isHeld
 		if differs := nodeAsBefore(in, now, "master-1"); !differs.Zero() {
 			t.Errorf("held %t: the stranger has %s", isHeld, differs.ID)
@@ -106,19 +107,19 @@ func TestRollbackAcceptsAStrangerThatAnEarlierVersionStarted(t *testing.T) {
 func TestRollbackKnowsWhatTheRunWrote(t *testing.T) {
 	const joined = "etcd1=https://10.0.0.1:2380,etcd2=https://10.0.0.2:2380"
 	for name, c := range map[string]struct {
-		procedure etcdops.Procedure
+		procedure nodeops.Procedure
 		place     string
 		written   map[string]string
 		ours      engine.GuardResult
 		writes    engine.GuardResult
 	}{
-		"a rejoin": {etcdops.ProcedureRejoin, "dir", map[string]string{
+		"a rejoin": {nodeops.ProcedureRejoin, "dir", map[string]string{
 			"ETCD_INITIAL_CLUSTER_STATE": "existing", "ETCD_INITIAL_CLUSTER": joined,
 		}, engine.Pass, engine.Pass},
-		"a rejoin, and somebody's edit": {etcdops.ProcedureRejoin, "dir", map[string]string{
+		"a rejoin, and somebody's edit": {nodeops.ProcedureRejoin, "dir", map[string]string{
 			"ETCD_INITIAL_CLUSTER_STATE": "existing", "ETCD_INITIAL_CLUSTER": joined, "ETCD_HEARTBEAT_INTERVAL": "500",
 		}, engine.Block, engine.Pass},
-		"a restore": {etcdops.ProcedureRestore, "place", map[string]string{
+		"a restore": {nodeops.ProcedureRestore, "place", map[string]string{
 			"ETCD_INITIAL_CLUSTER_STATE": "new", "ETCD_INITIAL_CLUSTER_TOKEN": "k8s_etcd-novatui-20261103-140314",
 		}, engine.Pass, engine.Block},
 	} {
@@ -127,10 +128,10 @@ func TestRollbackKnowsWhatTheRunWrote(t *testing.T) {
 			now, _ := factsOf(3)
 			now.Nodes[1].Env.SHA256 = "written"
 			maps.Copy(now.Nodes[1].Env.Values, c.written)
-			pl := newPlanner(nil, Stored{Facts: f, Verdict: v, Undone: &Undone{
-				Facts: f, Verdict: v, Joined: joined, Request: Request{Procedure: c.procedure, Nodes: []string{"master-2"}, Tag: "20261103-140314"},
+			pl := newPlanner(nil, planning.Stored{Facts: f, Verdict: v, Undone: &planning.Undone{
+				Facts: f, Verdict: v, Joined: joined, Request: planning.Request{Procedure: c.procedure, Nodes: []string{"master-2"}, Tag: "20261103-140314"},
 				Begun: []string{"aside/master-2", c.place + "/master-2", "env/master-2", "start/master-2"},
-			}}, Request{})
+			}}, planning.Request{})
 			if said := envOurs(pl.In).Evaluate(now, v); said.Status != c.ours {
 				t.Errorf("the env file: %s, want %s", said.Status, c.ours)
 			}
@@ -145,7 +146,7 @@ func TestRollbackLosesWritesFromTheFirstStart(t *testing.T) {
 	f, v := factsOf(3)
 	at := func(seconds int) time.Time { return f.CollectedAt.Add(time.Duration(seconds) * time.Second) }
 	start := func(kind engine.EventType, node string, seconds int) engine.Event {
-		return engine.Event{Type: kind, Step: planning.StepID(StepStart, node), Time: at(seconds)}
+		return engine.Event{Type: kind, Step: planning.StepID(planning.StepStart, node), Time: at(seconds)}
 	}
 	begun := []engine.Event{start(engine.StepIntent, "master-1", 61), start(engine.StepIntent, "master-2", 60)}
 	for name, c := range map[string]struct {
@@ -156,9 +157,9 @@ func TestRollbackLosesWritesFromTheFirstStart(t *testing.T) {
 		"resumed":         {append(begun[:2:2], start(engine.StepIntent, "master-1", 900), start(engine.StepIntent, "master-2", 900)), at(60)},
 		"started by hand": {append(begun[:2:2], start(engine.StepSkipped, "master-3", 62)), at(0)},
 	} {
-		undone := &Undone{Facts: f, Verdict: v, Begun: []string{planning.StepID(StepPlace, "master-1"), planning.StepID(StepStart, "master-1")}}
+		undone := &planning.Undone{Facts: f, Verdict: v, Begun: []string{planning.StepID(planning.StepPlace, "master-1"), planning.StepID(planning.StepStart, "master-1")}}
 		undone.ServesFrom = findFirstStart(planning.RestoreHosts(f), engine.Replay(c.events))
-		if got := stateLoss(planning.NewInput(Stored{Facts: f, Verdict: v, Undone: undone}, Request{})).After; !got.Equal(c.want) {
+		if got := stateLoss(planning.NewInput(planning.Stored{Facts: f, Verdict: v, Undone: undone}, planning.Request{})).After; !got.Equal(c.want) {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -22,12 +23,12 @@ import (
 // any more (measured), nor does one that is down, though their data may be the
 // newest that exist: then every member is stopped first, and the snapshot comes
 // from a copy of the data, started alone.
-func salvage(pl *planner, r Request) (engine.Plan, error) {
+func salvage(pl *planner, r planning.Request) (engine.Plan, error) {
 	all := planning.SeedNodes(pl.In.Facts, pl.In.Gone())
 	source, runs := pl.In.SalvageSource()
 	label := pl.In.Label(source.Node)
 	p := newPlan(pl, r, msg.M("salvage.title", "member", label, "node", source.Node))
-	p.Estimate(Estimate(etcdops.ProcedureSalvage, 1))
+	p.Estimate(Estimate(nodeops.ProcedureSalvage, 1))
 	p.Kept(msg.M("restore.kept", "aside", pl.In.AsideSuffix()))
 	p.Guards(salvageGuards(pl.In, all)...)
 	switch {
@@ -61,7 +62,7 @@ const copyLimit = 20 * time.Minute
 
 // lostOfStopped says what a member that is silent cannot give, and what marking the log
 // of the copy saves.
-func lostOfStopped(label string, log etcdops.LogFacts) msg.Msg {
+func lostOfStopped(label string, log nodeops.LogFacts) msg.Msg {
 	if n := log.Unconfirmed(); log.Known() && n > 0 {
 		return msg.M("salvage.lost.stopped-log", "member", label, "n", n)
 	}

@@ -5,8 +5,9 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
 )
 
@@ -65,7 +66,7 @@ func explainStale(saved Opened, fresh engine.Plan) error {
 }
 
 // listChanges names the differences in what identity digests.
-func listChanges(before, now Stored) []msg.Msg {
+func listChanges(before, now planning.Stored) []msg.Msg {
 	changes := listMemberChanges(before.Facts.Members, now.Facts.Members)
 	for _, n := range now.Facts.Nodes {
 		was, known := before.Facts.NodeByName(n.Node)
@@ -98,22 +99,22 @@ func listChanges(before, now Stored) []msg.Msg {
 	return changes
 }
 
-func listMemberChanges(before, now []etcdops.Member) []msg.Msg {
+func listMemberChanges(before, now []nodeops.Member) []msg.Msg {
 	// Without IDs no member has listed them. The members' health explains that, and configuration files are compared apart.
-	isListed := func(members []etcdops.Member) bool {
-		return len(members) > 0 && !slices.ContainsFunc(members, func(m etcdops.Member) bool { return m.ID == "" })
+	isListed := func(members []nodeops.Member) bool {
+		return len(members) > 0 && !slices.ContainsFunc(members, func(m nodeops.Member) bool { return m.ID == "" })
 	}
 	if !isListed(before) || !isListed(now) {
 		return nil
 	}
 	var changes []msg.Msg
 	for _, was := range before {
-		if !slices.ContainsFunc(now, func(m etcdops.Member) bool { return m.ID == was.ID }) {
+		if !slices.ContainsFunc(now, func(m nodeops.Member) bool { return m.ID == was.ID }) {
 			changes = append(changes, msg.M("advice.changed.member-removed", "member", query.MemberLabel(was), "id", was.ID))
 		}
 	}
 	for _, m := range now {
-		at := slices.IndexFunc(before, func(was etcdops.Member) bool { return was.ID == m.ID })
+		at := slices.IndexFunc(before, func(was nodeops.Member) bool { return was.ID == m.ID })
 		switch {
 		case at < 0:
 			changes = append(changes, msg.M("advice.changed.member-added", "member", query.MemberLabel(m), "id", m.ID))

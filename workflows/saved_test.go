@@ -8,16 +8,18 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/guardtest"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // TestMembersWithoutIDsAreNotCompared uses the members of a stopped cluster, which only its configuration files name.
 func TestMembersWithoutIDsAreNotCompared(t *testing.T) {
 	t.Parallel()
-	configured := []etcdops.Member{{Name: "etcd1"}, {Name: "etcd2"}}
-	listed := []etcdops.Member{{ID: "a1", Name: "etcd1"}, {ID: "b2", Name: "etcd2"}}
+	configured := []nodeops.Member{{Name: "etcd1"}, {Name: "etcd2"}}
+	listed := []nodeops.Member{{ID: "a1", Name: "etcd1"}, {ID: "b2", Name: "etcd2"}}
 	for name, c := range map[string]struct {
-		before, now []etcdops.Member
+		before, now []nodeops.Member
 		changes     int
 	}{
 		"stopped throughout": {configured, configured, 0},
@@ -61,7 +63,7 @@ func TestPlanAndApplyAgreeOnALargeBackup(t *testing.T) {
 	if atPlan.State == etcdops.ClusterReplaced || atApply.State != etcdops.ClusterReplaced {
 		t.Fatalf("the cluster is %s without the backup's content, and %s with it", atPlan.State, atApply.State)
 	}
-	site := slowSearchSite{planningSite{saved: Stored{Snapshots: []etcdops.Snapshot{goodSnapshot("master-1")}}}, read}
+	site := slowSearchSite{planningSite{saved: planning.Stored{Snapshots: []nodeops.Snapshot{goodSnapshot("master-1")}}}, read}
 	plan := mustBuild(t, site, unread, atPlan, restoreFrom("master-1"))
 	if _, err := Reapply(t.Context(), site, read, atApply, plan, nil); err != nil {
 		t.Error(err)

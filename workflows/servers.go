@@ -9,6 +9,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
@@ -36,10 +38,10 @@ func (el endpointList) apiEtcd(list []string) []string {
 	for _, host := range el.in.Gone() {
 		gone = append(gone, el.hostsOf(host)...)
 	}
-	now := slices.DeleteFunc(etcdops.Readdress(list, el.in.Moves()), func(u string) bool {
+	now := slices.DeleteFunc(etcdconf.Readdress(list, el.in.Moves()), func(u string) bool {
 		return etcdops.OnHost(u, gone) && !slices.Contains(staying, u)
 	})
-	if el.in.Request.Procedure == etcdops.ProcedureJoin && el.listsMembers(list) {
+	if el.in.Request.Procedure == nodeops.ProcedureJoin && el.listsMembers(list) {
 		node := el.in.Request.Nodes[0]
 		if !slices.ContainsFunc(now, func(u string) bool { return etcdops.OnHost(u, el.hostsOf(node)) }) {
 			now = append(now, el.urlsOf(node)...)
@@ -89,7 +91,7 @@ func (el endpointList) urlsOf(node string) []string {
 	if m, _ := el.in.Facts.MemberOf(node); len(urls) == 0 {
 		urls = m.ClientURLs
 	}
-	return slices.DeleteFunc(etcdops.Readdress(urls, el.in.Moves()), etcdops.OnlyLocal)
+	return slices.DeleteFunc(etcdconf.Readdress(urls, el.in.Moves()), etcdops.OnlyLocal)
 }
 
 // clientURLs are those of all members that there are when the run is over.
@@ -156,14 +158,14 @@ func (el endpointList) apisToUpdate() []string {
 func (o Opened) APIServersLeft(f etcdops.Facts) []msg.Msg {
 	in, r := o.input(), o.Request
 	api := endpointList{in}
-	if r.Procedure == etcdops.ProcedureJoin {
+	if r.Procedure == nodeops.ProcedureJoin {
 		like, _ := in.ChooseJoinHelper(r.Nodes[0])
 		in.AssumeSetUp(r.Nodes[0], like)
 	}
 	told := api.apisToUpdate()
 	if len(f.Nodes) == 0 { // nobody has looked since
 		f = o.Before.Facts
-		f.Nodes = slices.DeleteFunc(slices.Clone(f.Nodes), func(n etcdops.NodeFacts) bool { return slices.Contains(told, n.Node) })
+		f.Nodes = slices.DeleteFunc(slices.Clone(f.Nodes), func(n nodeops.NodeFacts) bool { return slices.Contains(told, n.Node) })
 	}
 	var left []msg.Msg
 	for _, n := range f.Nodes {
@@ -171,12 +173,12 @@ func (o Opened) APIServersLeft(f etcdops.Facts) []msg.Msg {
 			continue // It is up to date, even if it has an address that was another node's.
 		}
 		if now := api.apiEtcd(n.APIEtcd); !slices.Equal(now, n.APIEtcd) && !slices.Contains(in.Gone(), n.Node) {
-			left = append(left, msg.M("servers.todo.list", "node", n.Node, "setting", etcdops.APIEtcdSetting(now)))
+			left = append(left, msg.M("servers.todo.list", "node", n.Node, "setting", nodeops.APIEtcdSetting(now)))
 		}
 	}
 	left = append(left, api.apiElsewhere(f)...)
 	switch {
-	case r.Procedure == etcdops.ProcedureJoin && !o.Afterwards.Zero():
+	case r.Procedure == nodeops.ProcedureJoin && !o.Afterwards.Zero():
 		left = append(left, o.Afterwards)
 	case len(told)+len(left) > 0:
 		left = append(left, msg.M("servers.todo.source"))
@@ -194,12 +196,12 @@ func (el endpointList) apiElsewhere(f etcdops.Facts) []msg.Msg {
 		servers = append(servers, s.Name)
 	}
 	now := el.apiEtcd(before)
-	if len(servers) == 0 || slices.Equal(now, before) || slices.ContainsFunc(el.in.Facts.Nodes, func(n etcdops.NodeFacts) bool {
+	if len(servers) == 0 || slices.Equal(now, before) || slices.ContainsFunc(el.in.Facts.Nodes, func(n nodeops.NodeFacts) bool {
 		return n.APIServer != "" || len(n.APIEtcd) > 0
 	}) {
 		return nil
 	}
-	return []msg.Msg{msg.M("servers.todo.elsewhere", "servers", servers, "setting", etcdops.APIEtcdSetting(now))}
+	return []msg.Msg{msg.M("servers.todo.elsewhere", "servers", servers, "setting", nodeops.APIEtcdSetting(now))}
 }
 
 // endpointSteps builds the steps that give API servers a new list of etcd endpoints.
@@ -213,12 +215,12 @@ func (sb endpointSteps) setEndpoints(node string) engine.Step {
 	was := sb.In.Node(node).APIEtcd
 	now := endpointList{sb.In}.apiEtcd(was)
 	set, err := sb.Host(node).Plane().SetEtcd(now, sb.In.Request.Tag)
-	return sb.apiListStep(StepAPIEtcd, node, sb.On(node, set, err), was, now)
+	return sb.apiListStep(planning.StepAPIEtcd, node, sb.On(node, set, err), was, now)
 }
 
 // apiListStep changes the list in a manifest from what the run knows to what it has to be. A
 // list that somebody else has changed meanwhile stays as he wants it: the report compares it.
-func (sb endpointSteps) apiListStep(id StepKind, node string, change engine.NodeCommand, from, to []string) engine.Step {
+func (sb endpointSteps) apiListStep(id planning.StepKind, node string, change engine.NodeCommand, from, to []string) engine.Step {
 	before, beforeErr := sb.Host(node).Plane().CheckEtcd(from)
 	after, afterErr := sb.Host(node).Plane().CheckEtcd(to)
 	before.Quiet, after.Quiet = true, true

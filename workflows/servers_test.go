@@ -7,6 +7,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // listMembers puts an API server beside each member, in a static pod that lists all of them.
@@ -18,16 +21,16 @@ func listMembers(f *etcdops.Facts) {
 	}
 	for i := range f.Nodes {
 		f.Nodes[i].APIEtcd, f.Nodes[i].APIEtcdIn = urls, "/etc/kubernetes/manifests/kube-apiserver.yaml"
-		f.Nodes[i].Readyz = etcdops.ReadyzFacts{Asked: true, OK: true}
+		f.Nodes[i].Readyz = nodeops.ReadyzFacts{Asked: true, OK: true}
 	}
 }
 
 // TestAPIEtcd: what an API server's list becomes. Only what the run knows is changed in it.
 func TestAPIEtcd(t *testing.T) {
-	gone := Request{Procedure: etcdops.ProcedureSalvage, Gone: []string{"master-3"}}
+	gone := planning.Request{Procedure: nodeops.ProcedureSalvage, Gone: []string{"master-3"}}
 	const all = "https://10.0.0.1:2379,https://10.0.0.2:2379,https://10.0.0.3:2379"
 	for name, c := range map[string]struct {
-		request  Request
+		request  planning.Request
 		now, was string
 	}{
 		"all members":             {removalOf("master-3"), "https://10.0.0.1:2379,https://10.0.0.2:2379", all},
@@ -44,10 +47,10 @@ func TestAPIEtcd(t *testing.T) {
 		"the data of one member":  {rejoinOf("master-2"), all, all},
 	} {
 		f, v := factsOf(3)
-		if c.request.Procedure == etcdops.ProcedureReaddress {
+		if c.request.Procedure == nodeops.ProcedureReaddress {
 			move(&f, &v, 1)
 		}
-		pl := newPlanner(nil, Stored{Facts: f, Verdict: v}, Request{})
+		pl := newPlanner(nil, planning.Stored{Facts: f, Verdict: v}, planning.Request{})
 		api := endpointList{pl.In}
 		pl.In.Request = c.request
 		was := strings.FieldsFunc(c.was, func(r rune) bool { return r == ',' })
@@ -61,7 +64,7 @@ func TestAPIEtcd(t *testing.T) {
 func TestAPIEtcdOfAJoin(t *testing.T) {
 	f, v := factsOf(4)
 	spare(&f, &v)
-	pl := newPlanner(nil, Stored{Facts: f, Verdict: v}, joinOf("master-4"))
+	pl := newPlanner(nil, planning.Stored{Facts: f, Verdict: v}, joinOf("master-4"))
 	like, _ := pl.In.ChooseJoinHelper("master-4")
 	if !pl.In.AssumeSetUp("master-4", like) {
 		t.Fatal("nothing is known of the new member")
@@ -88,12 +91,12 @@ func TestUpdatedListIsNotReaddressedAgain(t *testing.T) {
 	listMembers(&f)
 	move(&f, &v, 1, 2)
 	f.Nodes[1].Address = "10.0.0.3"
-	f.Nodes[1].Host.Addresses = []etcdops.AddressFacts{{IP: "10.0.0.3", Bits: 24, Device: "eth0"}}
+	f.Nodes[1].Host.Addresses = []nodeops.AddressFacts{{IP: "10.0.0.3", Bits: 24, Device: "eth0"}}
 	plan := opened(t, mustBuild(t, noSite{}, f, v, readdressOf("master-2", "master-3")))
 	after := f
 	after.Nodes = slices.Clone(f.Nodes)
 	for i := range after.Nodes[:4] {
-		after.Nodes[i].APIEtcd = etcdops.Readdress(f.Nodes[i].APIEtcd, f.Moves())
+		after.Nodes[i].APIEtcd = etcdconf.Readdress(f.Nodes[i].APIEtcd, f.Moves())
 	}
 	left := slices.DeleteFunc(plan.APIServersLeft(after), func(m msg.Msg) bool { return m.ID != "servers.todo.list" })
 	if len(left) != 1 || !strings.Contains(msg.New("en").S(left[0]), "master-5") {

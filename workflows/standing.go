@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
@@ -50,11 +51,11 @@ func ExplainClosing(run engine.RunInfo, f etcdops.Facts, v etcdops.Verdict, fix 
 	}
 	was := fix.Before
 	// Another machine's clock may be ahead, but a directory that the fix has seen is older than the fix.
-	isOlder := run.Started.Before(was.Facts.CollectedAt) || slices.ContainsFunc(was.Facts.Nodes, func(n etcdops.NodeFacts) bool {
+	isOlder := run.Started.Before(was.Facts.CollectedAt) || slices.ContainsFunc(was.Facts.Nodes, func(n nodeops.NodeFacts) bool {
 		return slices.ContainsFunc(n.Runs, func(dir string) bool { return path.Base(dir) == c.plan.Tag })
 	})
 	// A defragmentation may have switched off OpenShift's own, which only its resume switches on again.
-	tookItsPlace := isOlder && fix.Request.Procedure == was.Verdict.Recommended.Procedure && !c.is(etcdops.ProcedureDefrag) &&
+	tookItsPlace := isOlder && fix.Request.Procedure == was.Verdict.Recommended.Procedure && !c.is(nodeops.ProcedureDefrag) &&
 		JudgeRun(run, was.Facts, was.Verdict).Standing == engine.Superseded
 	if tookItsPlace || isOlder && ReplacesCluster(fix.Request.Procedure) {
 		return msg.M("runs.why.fixed", "what", fix.Title.Done())
@@ -134,16 +135,16 @@ func (c runCase) findObsolete() msg.Msg {
 
 // judgeHarmless decides on the runs that move no data, so that the next fix can start from what the nodes show.
 func (c runCase) judgeHarmless() (standing engine.Standing, decided bool) {
-	was, fix := etcdops.Procedure(c.run.Procedure), c.verdict.Recommended.Procedure
-	isOtherFix := !slices.Contains([]etcdops.Procedure{"", etcdops.ProcedureNone, was}, fix)
+	was, fix := nodeops.Procedure(c.run.Procedure), c.verdict.Recommended.Procedure
+	isOtherFix := !slices.Contains([]nodeops.Procedure{"", nodeops.ProcedureNone, was}, fix)
 	switch {
-	case was == etcdops.ProcedurePostRestore: // What made it fail has to be fixed first.
+	case was == nodeops.ProcedurePostRestore: // What made it fail has to be fixed first.
 		return engine.Waiting, true
-	case was == etcdops.ProcedureFixCause && (c.run.Outcome == engine.OutcomeStopped || len(c.run.Nodes) > 0 || ReplacesCluster(fix)):
+	case was == nodeops.ProcedureFixCause && (c.run.Outcome == engine.OutcomeStopped || len(c.run.Nodes) > 0 || ReplacesCluster(fix)):
 		return engine.Superseded, true
-	case was == etcdops.ProcedureDefrag && fix == etcdops.ProcedureRestart:
+	case was == nodeops.ProcedureDefrag && fix == nodeops.ProcedureRestart:
 		return engine.MustResume, true // etcd is silent while it defragments, and a resume waits for that.
-	case isOtherFix && (was == etcdops.ProcedureRestart || was == etcdops.ProcedureRelieve || c.is(etcdops.ProcedureDefrag)):
+	case isOtherFix && (was == nodeops.ProcedureRestart || was == nodeops.ProcedureRelieve || c.is(nodeops.ProcedureDefrag)):
 		return engine.Superseded, true
 	}
 	return engine.Optional, false
@@ -151,16 +152,16 @@ func (c runCase) judgeHarmless() (standing engine.Standing, decided bool) {
 
 // findLostQuorum says that the run works through a quorum, and that there is none.
 func (c runCase) findLostQuorum() msg.Msg {
-	if c.verdict.Quorum.Holds || !needsQuorum(etcdops.Procedure(c.run.Procedure)) || len(c.facts.Nodes) == 0 {
+	if c.verdict.Quorum.Holds || !needsQuorum(nodeops.Procedure(c.run.Procedure)) || len(c.facts.Nodes) == 0 {
 		return msg.Msg{}
 	}
 	return msg.M("runs.why.no-quorum")
 }
 
 // needsQuorum reports whether a procedure makes its changes through etcd's or Kubernetes' API.
-func needsQuorum(p etcdops.Procedure) bool {
-	return slices.Contains([]etcdops.Procedure{
-		etcdops.ProcedureRejoin, etcdops.ProcedureJoin, etcdops.ProcedureRemove, etcdops.ProcedureEncrypt, etcdops.ProcedureDecrypt,
+func needsQuorum(p nodeops.Procedure) bool {
+	return slices.Contains([]nodeops.Procedure{
+		nodeops.ProcedureRejoin, nodeops.ProcedureJoin, nodeops.ProcedureRemove, nodeops.ProcedureEncrypt, nodeops.ProcedureDecrypt,
 	}, p)
 }
 
@@ -197,15 +198,15 @@ func (c runCase) findBlock() msg.Msg {
 // own unfinished work, and not from a second fault.
 func (c runCase) explainsRecommendation() bool {
 	fix := c.verdict.Recommended
-	changesMember := c.is(etcdops.ProcedureRejoin, etcdops.ProcedureJoin)
+	changesMember := c.is(nodeops.ProcedureRejoin, nodeops.ProcedureJoin)
 	switch {
-	case c.recommendsResume(), fix.Procedure == "", fix.Procedure == etcdops.ProcedureNone, fix.Why.ID == "diagnosis.rec.promote":
+	case c.recommendsResume(), fix.Procedure == "", fix.Procedure == nodeops.ProcedureNone, fix.Why.ID == "diagnosis.rec.promote":
 		return true
 	case c.replaces() && c.holdsEtcd():
 		return true
-	case startsForQuorum(c.facts, c.verdict) && !c.is(etcdops.ProcedureRestart, etcdops.ProcedureRelieve):
+	case startsForQuorum(c.facts, c.verdict) && !c.is(nodeops.ProcedureRestart, nodeops.ProcedureRelieve):
 		return false
-	case fix.Procedure == etcdops.ProcedureFixCause: // Components that the run has stopped or just started look like faults.
+	case fix.Procedure == nodeops.ProcedureFixCause: // Components that the run has stopped or just started look like faults.
 		return !c.run.HasFailed() || c.verdict.State == etcdops.ClusterHealthy && c.holdsPlane()
 	case c.run.Undoes != "" || !c.replaces() && !changesMember:
 		// Half way through new certificates, addresses or a rollback, any fix may seem due. Only a failure tells.
@@ -225,7 +226,7 @@ func (c runCase) recommendsResume() bool {
 func (c runCase) isRecommendedAgain() bool {
 	fix := c.verdict.Recommended
 	isOwn := func(node string) bool { return slices.Contains(c.plan.Request.Nodes, node) }
-	if c.is(etcdops.ProcedureJoin) && fix.Procedure == etcdops.ProcedureRejoin {
+	if c.is(nodeops.ProcedureJoin) && fix.Procedure == nodeops.ProcedureRejoin {
 		return slices.ContainsFunc(fix.Nodes, isOwn)
 	}
 	return string(fix.Procedure) == c.run.Procedure && (c.in == nil || ScopeOf(fix.Procedure) == AllNodes || slices.ContainsFunc(fix.Nodes, isOwn))
@@ -233,39 +234,39 @@ func (c runCase) isRecommendedAgain() bool {
 
 // hasStarted reports whether the run has started its members on their new data, so that a fault of theirs is a new one.
 func (c runCase) hasStarted() bool {
-	if !c.journal.begun(StepStart, "") || c.holdsEtcd() {
+	if !c.journal.begun(planning.StepStart, "") || c.holdsEtcd() {
 		return false
 	}
-	return c.run.HasFailed() || !slices.ContainsFunc(c.in.Targets(), func(node string) bool { return !c.journal.done(StepStart, node) })
+	return c.run.HasFailed() || !slices.ContainsFunc(c.in.Targets(), func(node string) bool { return !c.journal.done(planning.StepStart, node) })
 }
 
-func (c runCase) replaces() bool { return ReplacesCluster(etcdops.Procedure(c.run.Procedure)) }
+func (c runCase) replaces() bool { return ReplacesCluster(nodeops.Procedure(c.run.Procedure)) }
 
 // is reports whether the run, or the run that it rolls back, is of one of the procedures.
-func (c runCase) is(procedures ...etcdops.Procedure) bool {
-	return slices.ContainsFunc(procedures, func(p etcdops.Procedure) bool {
+func (c runCase) is(procedures ...nodeops.Procedure) bool {
+	return slices.ContainsFunc(procedures, func(p nodeops.Procedure) bool {
 		return c.run.Procedure == string(p) || engine.IsRunOf(c.run.Undoes, string(p))
 	})
 }
 
 // holdsEtcd reports whether the run keeps etcd from starting on a node that can be seen.
 func (c runCase) holdsEtcd() bool {
-	return slices.ContainsFunc(c.facts.Nodes, func(n etcdops.NodeFacts) bool {
-		return n.Service.HeldByUs && (n.Service.HeldBy == c.run.ID || c.journal.begun(StepStop, n.Node))
+	return slices.ContainsFunc(c.facts.Nodes, func(n nodeops.NodeFacts) bool {
+		return n.Service.HeldByUs && (n.Service.HeldBy == c.run.ID || c.journal.begun(planning.StepStop, n.Node))
 	})
 }
 
 // holdsPlane reports whether the run keeps a component of the control plane stopped.
 func (c runCase) holdsPlane() bool {
-	return slices.ContainsFunc(c.facts.Nodes, func(n etcdops.NodeFacts) bool {
-		return len(n.HeldPlane()) > 0 && c.journal.begun(StepAPIOff, n.Node)
+	return slices.ContainsFunc(c.facts.Nodes, func(n nodeops.NodeFacts) bool {
+		return len(n.HeldPlane()) > 0 && c.journal.begun(planning.StepAPIOff, n.Node)
 	})
 }
 
 // startsForQuorum reports whether members that no run has stopped have to be started for a quorum.
 func startsForQuorum(f etcdops.Facts, v etcdops.Verdict) bool {
 	r := v.Recommended
-	return r.Procedure == etcdops.ProcedureRestart && !v.Quorum.Holds && len(r.Nodes) > 0 &&
+	return r.Procedure == nodeops.ProcedureRestart && !v.Quorum.Holds && len(r.Nodes) > 0 &&
 		!slices.ContainsFunc(r.Nodes, func(node string) bool { return query.Node(f, node).Service.Held })
 }
 
@@ -277,7 +278,7 @@ func DescribeDeadEnd(run engine.RunInfo, v etcdops.Verdict) msg.Msg {
 	next := msg.M("runs.next.status")
 	if fix := v.Recommended.Procedure; run.Standing == engine.MustRollBack {
 		next = msg.M("runs.next.rollback", "run", run.ID)
-	} else if slices.Contains(Repairs(), string(fix)) && fix != etcdops.ProcedureFixCause {
+	} else if slices.Contains(Repairs(), string(fix)) && fix != nodeops.ProcedureFixCause {
 		next = msg.M("runs.next.repair", "procedure", string(fix))
 	}
 	return msg.M("runs.dead-end", "run", run.ID, "why", run.Why, "next", next)

@@ -9,16 +9,18 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // interruptRun returns a run that was planned while its nodes were down, and has died in the last of the steps.
-func interruptRun(t *testing.T, p etcdops.Procedure, broken []int, steps ...string) engine.RunInfo {
+func interruptRun(t *testing.T, p nodeops.Procedure, broken []int, steps ...string) engine.RunInfo {
 	t.Helper()
 	f, v := factsOf(3)
-	request := Request{Procedure: p, Tag: "20261103-140314"}
+	request := planning.Request{Procedure: p, Tag: "20261103-140314"}
 	for _, i := range broken {
 		down(&f, &v, i, brokenDB)
 		if ScopeOf(p) != AllNodes {
@@ -27,11 +29,11 @@ func interruptRun(t *testing.T, p etcdops.Procedure, broken []int, steps ...stri
 	}
 	v.Recommended = etcdops.Recommendation{Procedure: p, Nodes: request.Nodes}
 	input, inputErr := json.Marshal(request)
-	basis, err := json.Marshal(Stored{Facts: f, Verdict: v})
+	basis, err := json.Marshal(planning.Stored{Facts: f, Verdict: v})
 	testkit.Must(t, errors.Join(inputErr, err))
 	plan := engine.Plan{Procedure: string(p), Tag: request.Tag, Input: input, Basis: basis, Stages: []engine.Stage{{ID: "all"}}}
 	for _, id := range steps {
-		_, node := About(id)
+		_, node := planning.About(id)
 		plan.Stages[0].Steps = append(plan.Stages[0].Steps, engine.Step{ID: id, Node: node, Effect: remote.Change})
 	}
 	state := left(nil, steps...)
@@ -40,11 +42,11 @@ func interruptRun(t *testing.T, p etcdops.Procedure, broken []int, steps ...stri
 }
 
 func TestJudgeRun(t *testing.T) {
-	const rejoin, salvage, restart = etcdops.ProcedureRejoin, etcdops.ProcedureSalvage, etcdops.ProcedureRestart
-	fix := func(p etcdops.Procedure, nodes ...string) etcdops.Recommendation {
+	const rejoin, salvage, restart = nodeops.ProcedureRejoin, nodeops.ProcedureSalvage, nodeops.ProcedureRestart
+	fix := func(p nodeops.Procedure, nodes ...string) etcdops.Recommendation {
 		return etcdops.Recommendation{Procedure: p, Nodes: nodes}
 	}
-	resume := etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Why: msg.M("diagnosis.rec.resume")}
+	resume := etcdops.Recommendation{Procedure: nodeops.ProcedureFixCause, Why: msg.M("diagnosis.rec.resume")}
 	removed := interruptRun(t, rejoin, []int{1}, "stop/master-2", "remove/master-2", "aside/master-2")
 	started := interruptRun(t, rejoin, []int{1}, "stop/master-2", "remove/master-2", "start/master-2", "promote/master-2")
 	stopping := interruptRun(t, salvage, []int{1, 2}, "prepare/master-1", "stop/master-1")
@@ -58,17 +60,17 @@ func TestJudgeRun(t *testing.T) {
 		"half a rejoin":                   {removed, []int{1}, []int{1}, false, resume, engine.MustResume},
 		"and a second member is corrupt":  {removed, []int{1, 2}, []int{1}, false, fix(salvage, "master-1"), engine.Superseded},
 		"and a second member is stopped":  {removed, []int{1, 2}, []int{1}, false, fix(restart, "master-3"), engine.Waiting},
-		"and its node is unreachable":     {removed, []int{1}, nil, true, fix(etcdops.ProcedureFixCause, "master-2"), engine.Waiting},
+		"and its node is unreachable":     {removed, []int{1}, nil, true, fix(nodeops.ProcedureFixCause, "master-2"), engine.Waiting},
 		"the new member is corrupt again": {started, []int{1}, nil, false, fix(rejoin, "master-2"), engine.Superseded},
 		"a rejoin that has only saved":    {interruptRun(t, rejoin, []int{1}, "snapshot/master-1"), []int{1}, nil, false, fix(rejoin, "master-2"), engine.MustResume},
-		"and the member is back":          {interruptRun(t, rejoin, []int{1}, "snapshot/master-1"), nil, nil, false, fix(etcdops.ProcedureNone), engine.Obsolete},
-		"half a salvage":                  {stopping, []int{0, 1, 2}, []int{0}, false, fix(etcdops.ProcedureRestore), engine.MustResume},
+		"and the member is back":          {interruptRun(t, rejoin, []int{1}, "snapshot/master-1"), nil, nil, false, fix(nodeops.ProcedureNone), engine.Obsolete},
+		"half a salvage":                  {stopping, []int{0, 1, 2}, []int{0}, false, fix(nodeops.ProcedureRestore), engine.MustResume},
 		"and the others are back":         {stopping, []int{0}, []int{0}, false, resume, engine.MustRollBack},
 		"a restart that did not help":     {interruptRun(t, restart, []int{1}, "restart/master-2"), []int{1}, nil, false, fix(rejoin, "master-2"), engine.Superseded},
 		"a restart that is still due":     {interruptRun(t, restart, []int{1}, "restart/master-2"), []int{1}, nil, false, fix(restart, "master-2"), engine.MustResume},
 		"a defrag that silences a member": {engine.RunInfo{Procedure: "defrag", Changed: true}, []int{1}, nil, false, fix(restart, "master-2"), engine.MustResume},
-		"a defrag, and all data is lost":  {engine.RunInfo{Procedure: "defrag", Changed: true}, []int{0, 1, 2}, nil, false, fix(etcdops.ProcedureRestore), engine.Superseded},
-		"the rollback of a restore":       {engine.RunInfo{Procedure: "rollback", Undoes: "1-restore-a", Changed: true}, []int{0, 1, 2}, nil, false, fix(etcdops.ProcedureRestore), engine.MustResume},
+		"a defrag, and all data is lost":  {engine.RunInfo{Procedure: "defrag", Changed: true}, []int{0, 1, 2}, nil, false, fix(nodeops.ProcedureRestore), engine.Superseded},
+		"the rollback of a restore":       {engine.RunInfo{Procedure: "rollback", Undoes: "1-restore-a", Changed: true}, []int{0, 1, 2}, nil, false, fix(nodeops.ProcedureRestore), engine.MustResume},
 		"a run that has changed nothing":  {engine.RunInfo{Procedure: "rejoin"}, []int{1}, nil, false, fix(rejoin, "master-2"), engine.Optional},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -77,7 +79,7 @@ func TestJudgeRun(t *testing.T) {
 				down(&f, &v, i, brokenDB)
 			}
 			for _, i := range c.held {
-				f.Nodes[i].Service.Held, f.Nodes[i].Service.HeldByUs, f.Nodes[i].Service.State = true, true, etcdops.ServiceStopped
+				f.Nodes[i].Service.Held, f.Nodes[i].Service.HeldByUs, f.Nodes[i].Service.State = true, true, nodeops.ServiceStopped
 			}
 			f.Nodes[1].Reachable, v.Recommended = !c.away, c.fix
 			got := JudgeRun(c.run, f, v)
@@ -99,9 +101,9 @@ func TestHalfDoneRunIsNotHiddenByALaterOne(t *testing.T) {
 	active := engine.RunInfo{ID: "active", Procedure: "defrag", Active: true, Started: at.Add(-time.Minute)}
 	f, v := factsOf(3)
 	f.Nodes[0].Service.HeldByUs, f.Nodes[0].Service.HeldBy = true, restore.ID
-	for recommended, want := range map[etcdops.Procedure][]string{
-		etcdops.ProcedureSalvage: {"active", "restore", "unchanged", "restart"},
-		etcdops.ProcedureRestart: {"active", "restart", "restore", "unchanged"},
+	for recommended, want := range map[nodeops.Procedure][]string{
+		nodeops.ProcedureSalvage: {"active", "restore", "unchanged", "restart"},
+		nodeops.ProcedureRestart: {"active", "restart", "restore", "unchanged"},
 	} {
 		var got []string
 		v.Recommended.Procedure = recommended

@@ -8,7 +8,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
 	"github.com/novatui/novatui/workflows/stepkit"
 )
@@ -20,7 +22,7 @@ func (o Opened) WhatHappened() []msg.Msg {
 	if p, _ := procedureOf(r.Procedure); p.operated && stored.Verdict.State == etcdops.ClusterHealthy {
 		return []msg.Msg{msg.M("report.cause.planned")}
 	}
-	if r.Procedure == etcdops.ProcedurePostRestore {
+	if r.Procedure == nodeops.ProcedurePostRestore {
 		return []msg.Msg{msg.M("postrestore.happened")}
 	}
 	said := o.whoWasSilent()
@@ -67,7 +69,7 @@ func describeNoCause(v etcdops.Verdict, isRollback bool) msg.Msg {
 func (o Opened) whoWasSilent() []msg.Msg {
 	gone, silent := o.Gone(), []string{}
 	for _, m := range o.Before.Verdict.Members {
-		if m.State == etcdops.StateUnreachable && m.Node != "" && !slices.Contains(gone, m.Node) {
+		if m.State == nodeops.StateUnreachable && m.Node != "" && !slices.Contains(gone, m.Node) {
 			silent = append(silent, m.Node)
 		}
 	}
@@ -85,7 +87,7 @@ func (o Opened) whoWasSilent() []msg.Msg {
 // cluster: one that may join, and that nobody misses.
 func neverMember(v etcdops.Verdict, node string) bool {
 	m, ok := v.MemberOn(node)
-	return ok && m.State == etcdops.StateNoEtcd
+	return ok && m.State == nodeops.StateNoEtcd
 }
 
 // StillToFindOut names what a repair does not answer: who stopped or killed a
@@ -125,7 +127,7 @@ func tookRoom(f etcdops.Facts, c etcdops.Cause) msg.Msg {
 	}
 	var most []msg.Msg
 	for _, u := range n.Room.Uses[:min(2, len(n.Room.Uses))] {
-		most = append(most, msg.M("relieve.use", "path", u.Path, "size", etcdops.SizeText(u.Bytes)))
+		most = append(most, msg.M("relieve.use", "path", u.Path, "size", nodeops.SizeText(u.Bytes)))
 	}
 	return msg.M("relieve.took", "what", most)
 }
@@ -234,7 +236,7 @@ type Outage struct {
 
 // DateOutage returns since when a cluster takes no writes, with what an earlier diagnosis knew. The log line that tells
 // the start leaves the log's tail within a minute, because a member without quorum logs every election.
-func DateOutage(earlier, now Stored) time.Time {
+func DateOutage(earlier, now planning.Stored) time.Time {
 	since, known := earlier.Verdict.NoWritesSince, now.Verdict.NoWritesSince
 	if since.IsZero() || !known.IsZero() || earlier.Verdict.State != etcdops.ClusterQuorumLost || now.Verdict.State != etcdops.ClusterQuorumLost {
 		return known
@@ -299,7 +301,7 @@ func writable(f etcdops.Facts, v etcdops.Verdict) (works, known bool) {
 	case etcdops.ClusterHealthy:
 		return true, true
 	case etcdops.ClusterDegraded:
-		alarmed := func(n etcdops.NodeFacts) bool { return len(n.Endpoint.Alarms) > 0 }
+		alarmed := func(n nodeops.NodeFacts) bool { return len(n.Endpoint.Alarms) > 0 }
 		return !slices.ContainsFunc(f.Nodes, alarmed), true
 	case etcdops.ClusterQuorumLost:
 		return false, true
@@ -319,14 +321,14 @@ func (o Opened) quorumStopped(state engine.State) time.Time {
 	var changes []change
 	for _, stage := range o.Stages {
 		for _, step := range stage.Steps {
-			kind, node := About(step.ID)
+			kind, node := planning.About(step.ID)
 			m, _ := before.MemberOn(node)
 			st := state.Step(step.ID)
 			switch {
 			case !m.Healthy || m.Member.Learner:
-			case (kind == StepStop || kind == StepRestart) && !st.Started.IsZero():
+			case (kind == planning.StepStop || kind == planning.StepRestart) && !st.Started.IsZero():
 				changes = append(changes, change{st.Started, -1})
-			case kind == StepWait && st.Status.Finished():
+			case kind == planning.StepWait && st.Status.Finished():
 				changes = append(changes, change{st.Ended, 1})
 			}
 		}
@@ -349,12 +351,12 @@ func (o Opened) writesBack(state engine.State, out *Outage) time.Time {
 	alarm := o.Before.Verdict.Quorum.Holds && !out.ByRun
 	for _, stage := range o.Stages {
 		for _, step := range stage.Steps {
-			kind, _ := About(step.ID)
+			kind, _ := planning.About(step.ID)
 			var at time.Time
 			switch st := state.Step(step.ID); {
 			case step.ID == ProveStep && o.verifiesWrites():
 				at = st.FirstDone // The wait for a resume is no outage.
-			case st.Status.Finished() && (kind == StepTestWrite || kind == StepWait && !alarm):
+			case st.Status.Finished() && (kind == planning.StepTestWrite || kind == planning.StepWait && !alarm):
 				at = st.Ended
 			}
 			if at.After(out.From) && (back.IsZero() || at.Before(back)) {
@@ -370,7 +372,7 @@ func (o Opened) writesBack(state engine.State, out *Outage) time.Time {
 func (o Opened) verifiesWrites() bool {
 	u := o.Before.Undone
 	if u == nil {
-		return o.Request.Procedure != etcdops.ProcedureFixCause
+		return o.Request.Procedure != nodeops.ProcedureFixCause
 	}
 	works, _ := writable(u.Facts, u.Verdict)
 	return works

@@ -8,7 +8,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 var noon = time.Date(2026, 11, 3, 12, 0, 0, 0, time.UTC)
@@ -18,11 +20,11 @@ func storyPlan(t *testing.T, v etcdops.Verdict, steps ...string) engine.Plan {
 	t.Helper()
 	f := etcdops.Facts{}
 	for _, i := range []string{"1", "2", "3"} {
-		f.Nodes = append(f.Nodes, etcdops.NodeFacts{Node: "m" + i})
-		f.Members = append(f.Members, etcdops.Member{Name: "etcd" + i, Node: "m" + i})
+		f.Nodes = append(f.Nodes, nodeops.NodeFacts{Node: "m" + i})
+		f.Members = append(f.Members, nodeops.Member{Name: "etcd" + i, Node: "m" + i})
 		v.Members = append(v.Members, etcdops.MemberVerdict{Node: "m" + i, Healthy: v.Quorum.Holds})
 	}
-	basis, err := json.Marshal(Stored{Facts: f, Verdict: v})
+	basis, err := json.Marshal(planning.Stored{Facts: f, Verdict: v})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,7 +64,7 @@ func TestStoryOfALostMachine(t *testing.T) {
 	spare := cause("new-machine.spare", "m4")
 	spare.Confidence = etcdops.Likely
 	v := etcdops.Verdict{State: etcdops.ClusterDegraded, Quorum: etcdops.Quorum{Holds: true, Healthy: 2, Needed: 2}, Causes: []etcdops.Cause{spare},
-		Members: []etcdops.MemberVerdict{{Node: "m4", State: etcdops.StateNoEtcd}}}
+		Members: []etcdops.MemberVerdict{{Node: "m4", State: nodeops.StateNoEtcd}}}
 	p := storyPlan(t, v)
 	p.Input = []byte(`{"procedure":"remove","nodes":["m3"]}`)
 	for lang, want := range map[string]string{
@@ -141,12 +143,12 @@ func TestWhatHappenedIsWholeSentences(t *testing.T) {
 func TestFullDiskNamesWhatFilledIt(t *testing.T) {
 	v := etcdops.Verdict{Quorum: etcdops.Quorum{Holds: true}, Causes: []etcdops.Cause{cause("disk-full", "m2")}}
 	p := storyPlan(t, v)
-	var stored Stored
+	var stored planning.Stored
 	if err := json.Unmarshal(p.Basis, &stored); err != nil {
 		t.Fatal(err)
 	}
 	for i, path := range []string{"/var/cache/apt", "/var/log/app.log", "/srv"} {
-		stored.Facts.Nodes[1].Room.Uses = append(stored.Facts.Nodes[1].Room.Uses, etcdops.UseFacts{Path: path, Bytes: int64(300-i) * 1e6})
+		stored.Facts.Nodes[1].Room.Uses = append(stored.Facts.Nodes[1].Room.Uses, nodeops.UseFacts{Path: path, Bytes: int64(300-i) * 1e6})
 	}
 	var err error
 	if p.Basis, err = json.Marshal(stored); err != nil {
@@ -198,15 +200,15 @@ func TestVerificationEndsAnOutage(t *testing.T) {
 		return engine.Event{Type: how, Step: ProveStep, Time: noon.Add(2 * time.Hour)}
 	}
 	for name, c := range map[string]struct {
-		undone  *Undone
+		undone  *planning.Undone
 		journal []engine.Event
 		want    time.Time
 	}{
 		"failed":                     {nil, []engine.Event{again, ended(engine.StepFailed)}, time.Time{}},
 		"passed twice":               {nil, []engine.Event{passed, again, ended(engine.StepDone)}, first},
 		"passed, then failed":        {nil, []engine.Event{passed, again, ended(engine.StepFailed)}, first},
-		"rolled back to a quorum":    {&Undone{Verdict: works}, []engine.Event{passed}, first},
-		"rolled back to lost quorum": {&Undone{Verdict: lost}, []engine.Event{passed}, time.Time{}},
+		"rolled back to a quorum":    {&planning.Undone{Verdict: works}, []engine.Event{passed}, first},
+		"rolled back to lost quorum": {&planning.Undone{Verdict: lost}, []engine.Event{passed}, time.Time{}},
 	} {
 		o := opened(t, storyPlan(t, lost, ProveStep))
 		o.Before.Undone = c.undone
@@ -225,14 +227,14 @@ func TestQuestionIsAskedOnceForAllMembers(t *testing.T) {
 }
 
 func TestOutageKeepsItsStart(t *testing.T) {
-	diagnose := func(state etcdops.ClusterState, since time.Time, index uint64) Stored {
-		survivor := etcdops.NodeFacts{Node: "m1", Endpoint: etcdops.EndpointFacts{Answers: index > 0, RaftIndex: index}}
-		return Stored{Facts: etcdops.Facts{Nodes: []etcdops.NodeFacts{survivor}}, Verdict: etcdops.Verdict{State: state, NoWritesSince: since}}
+	diagnose := func(state etcdops.ClusterState, since time.Time, index uint64) planning.Stored {
+		survivor := nodeops.NodeFacts{Node: "m1", Endpoint: nodeops.EndpointFacts{Answers: index > 0, RaftIndex: index}}
+		return planning.Stored{Facts: etcdops.Facts{Nodes: []nodeops.NodeFacts{survivor}}, Verdict: etcdops.Verdict{State: state, NoWritesSince: since}}
 	}
 	var unknown time.Time
 	later := noon.Add(time.Hour)
 	for name, c := range map[string]struct {
-		now  Stored
+		now  planning.Stored
 		want time.Time
 	}{
 		"the log no longer tells": {diagnose(etcdops.ClusterQuorumLost, unknown, 90), noon},
@@ -253,7 +255,7 @@ func TestEstimateScalesWithTheDatabase(t *testing.T) {
 		for i := range f.Nodes {
 			f.Nodes[i].Endpoint.DBSize, f.Nodes[i].Data.DBBytes = size, size
 		}
-		if got := Takes(etcdops.ProcedureSalvage, f, 1); got != want {
+		if got := Takes(nodeops.ProcedureSalvage, f, 1); got != want {
 			t.Errorf("%d bytes take %s, want %s", size, got, want)
 		}
 	}
@@ -262,9 +264,9 @@ func TestEstimateScalesWithTheDatabase(t *testing.T) {
 func TestEstimateOfARestoreFollowsItsSnapshot(t *testing.T) {
 	f, _ := factsOf(3)
 	f.Nodes[0].Endpoint.DBSize = 8e9
-	var source etcdops.Snapshot
+	var source nodeops.Snapshot
 	source.ContentBytes = 2e9
-	if got := EstimateFrom(etcdops.ProcedureRestore, f, 1, source); got != time.Minute {
+	if got := EstimateFrom(nodeops.ProcedureRestore, f, 1, source); got != time.Minute {
 		t.Errorf("it takes %s", got)
 	}
 }

@@ -6,6 +6,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/workflows/engine"
@@ -84,7 +86,7 @@ func (pc planComparison) unlike(f etcdops.Facts, unseen []string) msg.Msg {
 // findUntakeable returns why a run can go on only on the machine that began it, or zero.
 func findUntakeable(in *planning.Input) msg.Msg {
 	// Its commands come from the stored causes, which the run has removed.
-	if u := in.Undone; in.Request.Procedure == etcdops.ProcedureFixCause || u != nil && u.Request.Procedure == etcdops.ProcedureFixCause {
+	if u := in.Undone; in.Request.Procedure == nodeops.ProcedureFixCause || u != nil && u.Request.Procedure == nodeops.ProcedureFixCause {
 		return msg.M("fix.guard.taken")
 	}
 	if in.JoinsKubeadmNode() { // The stored facts say which of the peer's files are sent.
@@ -94,7 +96,7 @@ func findUntakeable(in *planning.Input) msg.Msg {
 }
 
 // stepsOf are the commands of all steps that a plan made of some facts would have.
-func stepsOf(s Stored, r Request) ([]engine.NodeCommand, error) {
+func stepsOf(s planning.Stored, r planning.Request) ([]engine.NodeCommand, error) {
 	pl := newPlanner(nil, s, r)
 	var all []engine.NodeCommand
 	pl.outline = func(d *draft) {
@@ -129,7 +131,7 @@ func firstOther(a, b remote.Command) (of, other string) {
 
 // retold are the facts that the run holds, with what the nodes show now in the place of all that
 // no run changes.
-func (pc planComparison) retold(f etcdops.Facts) Stored {
+func (pc planComparison) retold(f etcdops.Facts) planning.Stored {
 	s, ran := pc.in.Stored, pc
 	if u := pc.in.Undone; u != nil { // what a rollback finds is the work of the run that it takes back
 		ran = planComparison{in: u.Input()}
@@ -139,7 +141,7 @@ func (pc planComparison) retold(f etcdops.Facts) Stored {
 	s.Snapshots = slices.Clone(s.Snapshots)
 	for i, found := range s.Snapshots {
 		n, _ := f.NodeByName(found.Node)
-		listed := func(file etcdops.Snapshot) bool { return file.Path == found.Path }
+		listed := func(file nodeops.Snapshot) bool { return file.Path == found.Path }
 		if n.Reachable && !slices.ContainsFunc(n.Snapshots, listed) {
 			s.Snapshots[i].Path = ""
 		}
@@ -164,7 +166,7 @@ func (pc planComparison) retoldFacts(f, was etcdops.Facts) etcdops.Facts {
 			switch {
 			case !now.Reachable:
 			case !n.Reachable: // then nothing of it was known
-				was.Nodes[i] = etcdops.NodeFacts{Node: n.Node, Address: now.Address, Root: now.Root, ErrorKind: n.ErrorKind, Endpoint: n.Endpoint}
+				was.Nodes[i] = nodeops.NodeFacts{Node: n.Node, Address: now.Address, Root: now.Root, ErrorKind: n.ErrorKind, Endpoint: n.Endpoint}
 			case pc.in.Rebuild != nil && slices.Contains(pc.in.Rebuild.Nodes(), n.Node):
 				was.Nodes[i] = rewindTarget(pc.retoldNode(f, was.Nodes[i], now), n)
 			default:
@@ -176,7 +178,7 @@ func (pc planComparison) retoldFacts(f, was etcdops.Facts) etcdops.Facts {
 }
 
 // retoldNode is retoldFacts for a node.
-func (pc planComparison) retoldNode(f etcdops.Facts, n, now etcdops.NodeFacts) etcdops.NodeFacts {
+func (pc planComparison) retoldNode(f etcdops.Facts, n, now nodeops.NodeFacts) nodeops.NodeFacts {
 	api := endpointList{pc.in}
 	n.Host.Kubeadm, n.Host.Hostname, n.Host.Addresses = now.Host.Kubeadm, now.Host.Hostname, now.Host.Addresses
 	// These are looked at only while a disk is full, or a clock is wrong.
@@ -188,12 +190,12 @@ func (pc planComparison) retoldNode(f etcdops.Facts, n, now etcdops.NodeFacts) e
 	}
 	if pc.joins(n.Node) {
 		// It had nothing yet. All that it gets is made of what another member shows.
-		n.Env, n.Versions = etcdops.EnvFacts{}, etcdops.ToolVersions{}
+		n.Env, n.Versions = etcdconf.EnvFacts{}, nodeops.ToolVersions{}
 		return n
 	}
 	own := n.Versions.Own
 	n.Platform, n.Versions = now.Platform, now.Versions
-	if (etcdops.Host{Facts: now}).IsOwnTool(own.Path) { // that is asked for only when a plan is made
+	if (nodeops.Host{Facts: now}).IsOwnTool(own.Path) { // that is asked for only when a plan is made
 		n.Versions.Own = own
 	}
 	n.Service.User = cmp.Or(now.Service.User, n.Service.User) // systemd does not tell it of a masked unit
@@ -204,11 +206,11 @@ func (pc planComparison) retoldNode(f etcdops.Facts, n, now etcdops.NodeFacts) e
 
 // joins reports whether the run makes a member of a machine without etcd.
 func (pc planComparison) joins(node string) bool {
-	return pc.in.Request.Procedure == etcdops.ProcedureJoin && slices.Contains(pc.in.Request.Nodes, node)
+	return pc.in.Request.Procedure == nodeops.ProcedureJoin && slices.Contains(pc.in.Request.Nodes, node)
 }
 
 // retoldEnv are the settings as they are now, but for those that the run itself has written.
-func (pc planComparison) retoldEnv(n etcdops.NodeFacts, now etcdops.EnvFacts) etcdops.EnvFacts {
+func (pc planComparison) retoldEnv(n nodeops.NodeFacts, now etcdconf.EnvFacts) etcdconf.EnvFacts {
 	written := n.Env.Readdressed(pc.in.Moves())
 	was := n.Env.Values
 	n.Env.Path, n.Env.Values = now.Path, map[string]string{}
@@ -227,15 +229,15 @@ func (pc planComparison) retoldEnv(n etcdops.NodeFacts, now etcdops.EnvFacts) et
 
 // retoldDir is a directory of data as the node shows it. In the middle of a run it may be set
 // aside: then its place is known by what lies beside it, and its owner by the other members.
-func (pc planComparison) retoldDir(f etcdops.Facts, was etcdops.DirFacts, n etcdops.NodeFacts, now etcdops.DirFacts) etcdops.DirFacts {
-	if now.Exists || !slices.Contains(n.Asides, etcdops.AsidePath(was, pc.in.Request.Tag)) {
+func (pc planComparison) retoldDir(f etcdops.Facts, was nodeops.DirFacts, n nodeops.NodeFacts, now nodeops.DirFacts) nodeops.DirFacts {
+	if now.Exists || !slices.Contains(n.Asides, nodeops.AsidePath(was, pc.in.Request.Tag)) {
 		was.Path, was.Real, was.MountPoint = now.Path, now.Real, now.MountPoint
 	}
 	if now.Exists {
 		was.Owner, was.Group, was.Mode, was.SELinux = now.Owner, now.Group, now.Mode, now.SELinux
 		return was
 	}
-	same := func(o etcdops.NodeFacts) bool {
+	same := func(o nodeops.NodeFacts) bool {
 		d := o.Data
 		return o.Reachable && d.Exists && d.Owner == was.Owner && d.Group == was.Group && d.Mode == was.Mode
 	}
@@ -248,18 +250,18 @@ func (pc planComparison) retoldDir(f etcdops.Facts, was etcdops.DirFacts, n etcd
 
 // retoldCerts are the certificates that the node has now, each as valid as it was, and with the old
 // address where the run has put the new one: that is what a run changes.
-func (pc planComparison) retoldCerts(n etcdops.NodeFacts, now []etcdops.CertFacts) []etcdops.CertFacts {
+func (pc planComparison) retoldCerts(n nodeops.NodeFacts, now []nodeops.CertFacts) []nodeops.CertFacts {
 	was := n.Certs
 	now = slices.Clone(now)
 	for i := range now {
 		c := &now[i]
 		c.DER, c.Defect = nil, "" // Without them no reissue is planned, as the run has none.
-		at := slices.IndexFunc(was, func(o etcdops.CertFacts) bool { return o.Use == c.Use && o.Path == c.Path })
+		at := slices.IndexFunc(was, func(o nodeops.CertFacts) bool { return o.Use == c.Use && o.Path == c.Path })
 		if at < 0 {
 			continue
 		}
 		then := was[at]
-		made := pc.in.RenameCert(n.Node, etcdops.CertSpec{Subject: then.Name, SANs: then.SANs})
+		made := pc.in.RenameCert(n.Node, nodeops.CertSpec{Subject: then.Name, SANs: then.SANs})
 		if slices.Equal(made.Subject, c.Name) && slices.Equal(slices.Sorted(slices.Values(made.SANs)), slices.Sorted(slices.Values(c.SANs))) {
 			c.Name, c.SANs = then.Name, then.SANs
 		}
@@ -272,9 +274,9 @@ func (pc planComparison) retoldCerts(n etcdops.NodeFacts, now []etcdops.CertFact
 // cluster that a rejoin was given.
 func wroteEnv(in *planning.Input, node, joined string) map[string]string {
 	switch in.Request.Procedure {
-	case etcdops.ProcedureRejoin:
+	case nodeops.ProcedureRejoin:
 		return in.Node(node).Env.Joining(joined)
-	case etcdops.ProcedureReaddress:
+	case nodeops.ProcedureReaddress:
 		return in.Node(node).Env.Readdressed(in.Moves())
 	default:
 		return in.RestoreEnv(node)

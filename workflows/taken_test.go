@@ -10,9 +10,10 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/pemcert"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // text is a text somewhere in data that came as JSON.
@@ -61,15 +62,15 @@ func TestNoStoredFactReachesACommandUncompared(t *testing.T) {
 		c := cases[name]
 		f, v := factsOf(c.members)
 		for i := range f.Nodes {
-			f.Nodes[i].Versions = etcdops.ToolVersions{
+			f.Nodes[i].Versions = nodeops.ToolVersions{
 				Etcd: "3.7.3", Etcdctl: "3.7.3", Etcdutl: "3.7.3",
 				EtcdPath: "/opt/etcd/etcd", EtcdctlPath: "/opt/etcd/etcdctl", EtcdutlPath: "/opt/etcd/etcdutl",
 			}
 		}
 		c.spoil(&f, &v)
 		snapshot := goodSnapshot("master-1")
-		f.Nodes[0].Snapshots = []etcdops.Snapshot{{Node: "master-1", Path: snapshot.Path}}
-		p := mustBuild(t, noSite{found: []etcdops.Snapshot{snapshot}}, f, v, c.request)
+		f.Nodes[0].Snapshots = []nodeops.Snapshot{{Node: "master-1", Path: snapshot.Path}}
+		p := mustBuild(t, noSite{found: []nodeops.Snapshot{snapshot}}, f, v, c.request)
 		plans := map[string]engine.Plan{name: p}
 		if p.NoReturnStage != p.Stages[0].ID {
 			plans[name+", rollback"] = rollbackOf(t, f, v, p)
@@ -80,7 +81,7 @@ func TestNoStoredFactReachesACommandUncompared(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s: %v", name, err)
 			}
-			unlike := func(s Stored) msg.Msg {
+			unlike := func(s planning.Stored) msg.Msg {
 				pl := newPlanner(nil, s, r)
 				return planComparison{in: pl.In}.unlike(f, nil)
 			}
@@ -103,7 +104,7 @@ func TestNoStoredFactReachesACommandUncompared(t *testing.T) {
 				tree := decoded(t, p.Basis)
 				one = textsIn(tree, "")[i]
 				one.set(one.value + "x")
-				var changed Stored
+				var changed planning.Stored
 				if json.Unmarshal(encoded(t, tree), &changed) != nil {
 					continue // a time, for example
 				}
@@ -126,7 +127,7 @@ func TestNoStoredFactReachesACommandUncompared(t *testing.T) {
 func TestTakingBackAnothersRunIsCompared(t *testing.T) {
 	f, v := factsOf(3)
 	loseAll(&f, &v)
-	p := mustBuild(t, noSite{found: []etcdops.Snapshot{goodSnapshot("master-1")}}, f, v, restoreFrom("master-1"))
+	p := mustBuild(t, noSite{found: []nodeops.Snapshot{goodSnapshot("master-1")}}, f, v, restoreFrom("master-1"))
 	stored := opened(t, p).Before
 	stored.Facts.Nodes = slices.Clone(stored.Facts.Nodes)
 	stored.Facts.Nodes[1].Data.Real = "/srv/of/somebody"
@@ -157,7 +158,7 @@ func TestTakingBackAnothersRunIsCompared(t *testing.T) {
 
 // TestTakenOverHalfWay: what a run itself has done to its nodes is no difference.
 func TestTakenOverHalfWay(t *testing.T) {
-	for name, r := range map[string]Request{"rejoin": rejoinOf("master-2"), "restore": restoreFrom("master-1")} {
+	for name, r := range map[string]planning.Request{"rejoin": rejoinOf("master-2"), "restore": restoreFrom("master-1")} {
 		f, v := factsOf(3)
 		if name == "restore" {
 			loseAll(&f, &v)
@@ -165,18 +166,18 @@ func TestTakenOverHalfWay(t *testing.T) {
 			down(&f, &v, 1, brokenDB)
 		}
 		snapshot := goodSnapshot("master-1")
-		f.Nodes[0].Snapshots = []etcdops.Snapshot{{Node: "master-1", Path: snapshot.Path}}
-		p := mustBuild(t, noSite{found: []etcdops.Snapshot{snapshot}}, f, v, r)
+		f.Nodes[0].Snapshots = []nodeops.Snapshot{{Node: "master-1", Path: snapshot.Path}}
+		p := mustBuild(t, noSite{found: []nodeops.Snapshot{snapshot}}, f, v, r)
 		in := opened(t, p).input()
 		now := f
 		now.Nodes = slices.Clone(f.Nodes)
 		n := &now.Nodes[1]
 		n.Asides = []string{n.Data.Path + ".novatui-" + p.Tag}
-		n.Data, n.WAL = etcdops.DirFacts{Path: n.Data.Path}, etcdops.DirFacts{Path: n.WAL.Path}
-		n.Service = etcdops.ServiceFacts{Name: n.Service.Name, State: etcdops.ServiceStopped, Held: true, HeldByUs: true}
+		n.Data, n.WAL = nodeops.DirFacts{Path: n.Data.Path}, nodeops.DirFacts{Path: n.WAL.Path}
+		n.Service = nodeops.ServiceFacts{Name: n.Service.Name, State: nodeops.ServiceStopped, Held: true, HeldByUs: true}
 		n.Env.SHA256, n.Env.Values = "written", maps.Clone(n.Env.Values)
 		maps.Copy(n.Env.Values, wroteEnv(in, "master-2", "etcd1=https://10.0.0.1:2380"))
-		now.Nodes[2] = etcdops.NodeFacts{Node: "master-3", Address: n.Address, ErrorKind: "unreachable"}
+		now.Nodes[2] = nodeops.NodeFacts{Node: "master-3", Address: n.Address, ErrorKind: "unreachable"}
 		now.Nodes[2].Address = f.Nodes[2].Address
 		if odd := (planComparison{in: in}).unlike(now, []string{"master-3"}); !odd.Zero() {
 			t.Errorf("%s: %s", name, msg.New("en").S(odd))

@@ -22,6 +22,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
@@ -42,7 +43,7 @@ type Site interface {
 	// Status asks for unit and endpoint states only, for waiting.
 	Status(ctx context.Context, prev etcdops.Facts) (etcdops.Facts, error)
 	// Readyz asks a node's API server alone, for waiting.
-	Readyz(ctx context.Context, node string) etcdops.ReadyzFacts
+	Readyz(ctx context.Context, node string) nodeops.ReadyzFacts
 	// FindCopies finds all copies of the data on the nodes, and compares them; those in files too where a quorum
 	// serves, if files says so.
 	FindCopies(ctx context.Context, f etcdops.Facts, files bool) (etcdops.Facts, error)
@@ -51,7 +52,7 @@ type Site interface {
 	// Inspect looks into a snapshot file on a node without changing it. known
 	// is what was looked into before: a file with the sha256 of one of them is
 	// that one, and is not unpacked and read again.
-	Inspect(ctx context.Context, f etcdops.Facts, node, path string, known []etcdops.Snapshot) (etcdops.Snapshot, error)
+	Inspect(ctx context.Context, f etcdops.Facts, node, path string, known []nodeops.Snapshot) (nodeops.Snapshot, error)
 	// CountKeys counts the user keys through a node's endpoint, as they were at
 	// a revision (0: now). etcdops.ErrCompacted when it is not kept any more.
 	CountKeys(ctx context.Context, node string, revision int64) (int64, error)
@@ -59,21 +60,21 @@ type Site interface {
 	// themselves, as it was at a revision (0: now).
 	Kubernetes(ctx context.Context, node string, revision int64) (etcdops.KubernetesFacts, error)
 	// OwnProgram is novatui itself, for nodes that have no tool for a snapshot.
-	OwnProgram() etcdops.OwnProgram
+	OwnProgram() nodeops.OwnProgram
 	// Equip says of every node whether that can be used there.
 	Equip(ctx context.Context, f etcdops.Facts) etcdops.Facts
 }
 
 // Build plans a procedure on facts. The plan's guards are evaluated but not
 // enforced: a plan that is blocked can still be shown.
-func Build(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict, r Request) (engine.Plan, error) {
-	return buildKnowing(ctx, site, f, v, r, Stored{})
+func Build(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict, r planning.Request) (engine.Plan, error) {
+	return buildKnowing(ctx, site, f, v, r, planning.Stored{})
 }
 
 // checkPlatform refuses a platform for which there is neither a repair nor a runbook. Blank nodes can be rebuilt.
-func checkPlatform(f etcdops.Facts, r Request, known Stored) error {
+func checkPlatform(f etcdops.Facts, r planning.Request, known planning.Stored) error {
 	rebuilds := usesFullBackup(r) || known.Undone != nil && known.Undone.Rebuild != nil
-	if p := f.Platform(); p.Foreign() && !isManual(f) && (!rebuilds || p != etcdops.PlatformNone) {
+	if p := f.Platform(); p.Foreign() && !isManual(f) && (!rebuilds || p != nodeops.PlatformNone) {
 		return fmt.Errorf("%w: %w", engine.ErrRefused, &etcdops.PlatformError{Platform: p})
 	}
 	return nil
@@ -81,7 +82,7 @@ func checkPlatform(f etcdops.Facts, r Request, known Stored) error {
 
 // buildKnowing is Build where some is known from before: snapshots that were
 // looked into, and the run that a rollback takes back.
-func buildKnowing(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict, r Request, known Stored) (engine.Plan, error) {
+func buildKnowing(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict, r planning.Request, known planning.Stored) (engine.Plan, error) {
 	if err := checkPlatform(f, r, known); err != nil {
 		return engine.Plan{}, err
 	}
@@ -107,30 +108,30 @@ func buildKnowing(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Ver
 }
 
 // collectBasis adds to the facts what a request needs to know of the snapshots and data directories.
-func collectBasis(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict, r Request, known Stored) (Stored, error) {
+func collectBasis(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict, r planning.Request, known planning.Stored) (planning.Stored, error) {
 	if usesFullBackup(r) && !isManual(f) {
-		return prepareRebuild(ctx, site, Stored{Facts: f, Verdict: v}, r, known.Snapshots)
+		return prepareRebuild(ctx, site, planning.Stored{Facts: f, Verdict: v}, r, known.Snapshots)
 	}
 	diagnosed := f.Copies
 	if setsAside(r.Procedure) && f.Copies.LookedAt.IsZero() {
 		var err error
-		if f, err = site.FindCopies(ctx, f, r.Procedure == etcdops.ProcedureRestore); err != nil {
-			return Stored{}, fmt.Errorf("searching for snapshots and data directories: %w", err)
+		if f, err = site.FindCopies(ctx, f, r.Procedure == nodeops.ProcedureRestore); err != nil {
+			return planning.Stored{}, fmt.Errorf("searching for snapshots and data directories: %w", err)
 		}
 	}
-	stored := Stored{Facts: f, Verdict: v, Undone: known.Undone}
-	if r.Procedure == etcdops.ProcedureRestore {
+	stored := planning.Stored{Facts: f, Verdict: v, Undone: known.Undone}
+	if r.Procedure == nodeops.ProcedureRestore {
 		infos, err := inspectAll(ctx, site, f, r, known.Snapshots)
 		if err != nil {
-			return Stored{}, err
+			return planning.Stored{}, err
 		}
 		stored.Snapshots, stored.Facts = infos, site.CompareCopy(ctx, f, infos[0].Node, infos[0].Path)
 		if s := infos[0]; diagnosed.IsUnread(s.Node, s.Path) && !stored.Facts.Copies.IsUnread(s.Node, s.Path) {
 			// The backup may show that the cluster was replaced, which changes the plan. apply diagnoses with it too.
 			stored.Verdict = diagnosis.Diagnose(stored.Facts)
-			stored.Verdict.NoWritesSince = DateOutage(Stored{Facts: f, Verdict: v}, stored)
+			stored.Verdict.NoWritesSince = DateOutage(planning.Stored{Facts: f, Verdict: v}, stored)
 		}
-		if slices.ContainsFunc(infos, func(s etcdops.Snapshot) bool { return s.Packing != etcddb.Plain }) {
+		if slices.ContainsFunc(infos, func(s nodeops.Snapshot) bool { return s.Packing != etcddb.Plain }) {
 			stored.Facts = site.Equip(ctx, stored.Facts) // it unpacks them
 		}
 	}
@@ -167,7 +168,7 @@ func Reapply(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict,
 		}
 		r.Overrides[id] = phrase
 	}
-	v.NoWritesSince = DateOutage(o.Before, Stored{Facts: f, Verdict: v})
+	v.NoWritesSince = DateOutage(o.Before, planning.Stored{Facts: f, Verdict: v})
 	fresh, err := buildKnowing(ctx, site, f, v, r, o.Before)
 	if err != nil {
 		return engine.Plan{}, err
@@ -185,17 +186,17 @@ func build(pl *planner) (engine.Plan, error) {
 	r := pl.In.Request
 	for _, node := range slices.Concat(r.Nodes, r.Gone) {
 		_, ok := pl.In.Facts.NodeByName(node)
-		if r.Procedure == etcdops.ProcedureRemove && !ok {
+		if r.Procedure == nodeops.ProcedureRemove && !ok {
 			_, ok = query.FindMember(pl.In.Facts, node)
 		}
-		if ids := namesakes(pl.In.Facts, node); len(ids) > 1 && r.Procedure == etcdops.ProcedureRemove {
+		if ids := namesakes(pl.In.Facts, node); len(ids) > 1 && r.Procedure == nodeops.ProcedureRemove {
 			return engine.Plan{}, badRequest(msg.M("request.namesakes", "name", node, "ids", ids))
 		}
 		if !ok {
 			return engine.Plan{}, badRequest(msg.M("request.node", "node", node, "cluster", pl.In.Facts.Config.Cluster))
 		}
 	}
-	if r.Cipher != "" && (r.Procedure != etcdops.ProcedureEncrypt || !slices.Contains(ciphers, r.Cipher)) {
+	if r.Cipher != "" && (r.Procedure != nodeops.ProcedureEncrypt || !slices.Contains(ciphers, r.Cipher)) {
 		return engine.Plan{}, badRequest(msg.M("request.cipher", "ciphers", ciphers))
 	}
 	if p, known := procedureOf(r.Procedure); known {
@@ -216,7 +217,7 @@ func build(pl *planner) (engine.Plan, error) {
 }
 
 // newPlan starts a plan with what all procedures have in common.
-func newPlan(pl *planner, r Request, title msg.Msg) *draft {
+func newPlan(pl *planner, r planning.Request, title msg.Msg) *draft {
 	f := pl.In.Facts
 	b := engine.NewPlan(string(r.Procedure), f.Config.Cluster, f.Config.Environment, r.Tag, time.Now().UTC())
 	b.Title(title)
@@ -226,7 +227,7 @@ func newPlan(pl *planner, r Request, title msg.Msg) *draft {
 	input := r
 	input.Overrides = nil
 	b.Input(input)
-	basis := Stored{Facts: f, Verdict: pl.In.Verdict, Snapshots: pl.In.Snapshots}
+	basis := planning.Stored{Facts: f, Verdict: pl.In.Verdict, Snapshots: pl.In.Snapshots}
 	if pl.In.Rebuild != nil { // Its input has the nodes as they will be.
 		basis.Facts, basis.Rebuild = pl.In.Stored.Facts, pl.In.Stored.Rebuild
 	}
@@ -248,11 +249,11 @@ func newPlan(pl *planner, r Request, title msg.Msg) *draft {
 }
 
 // inspectAll resolves the request's snapshot references and looks into each.
-func inspectAll(ctx context.Context, site Site, f etcdops.Facts, r Request, known []etcdops.Snapshot) ([]etcdops.Snapshot, error) {
+func inspectAll(ctx context.Context, site Site, f etcdops.Facts, r planning.Request, known []nodeops.Snapshot) ([]nodeops.Snapshot, error) {
 	if len(r.Snapshots) == 0 {
 		return nil, badRequest(msg.M("request.snapshot"))
 	}
-	var infos []etcdops.Snapshot
+	var infos []nodeops.Snapshot
 	for _, ref := range r.Snapshots {
 		holders := holdersOf(f, ref)
 		if len(holders) == 0 {
@@ -272,13 +273,13 @@ func inspectAll(ctx context.Context, site Site, f etcdops.Facts, r Request, know
 
 // holdersOf lists the nodes that a reference can mean: the one it names, or
 // every reachable one on which a copy of that path was found.
-func holdersOf(f etcdops.Facts, ref SnapshotRef) []string {
+func holdersOf(f etcdops.Facts, ref planning.SnapshotRef) []string {
 	if ref.Node != "" {
 		return []string{ref.Node}
 	}
 	var nodes []string
 	for _, n := range f.Nodes {
-		has := slices.ContainsFunc(n.Snapshots, func(s etcdops.Snapshot) bool { return s.Path == ref.Path }) ||
+		has := slices.ContainsFunc(n.Snapshots, func(s nodeops.Snapshot) bool { return s.Path == ref.Path }) ||
 			slices.ContainsFunc(f.Copies.List, func(c etcdops.Copy) bool { return c.Node == n.Node && c.Path == ref.Path })
 		if n.Reachable && has {
 			nodes = append(nodes, n.Node)

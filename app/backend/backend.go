@@ -12,6 +12,7 @@ import (
 
 	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -33,7 +34,7 @@ type Backend interface {
 	// Status is the cheap look for live tables, also while a run goes.
 	Status(ctx context.Context) (etcdops.Facts, error)
 	// Snapshots lists what a restore could start from.
-	Snapshots(ctx context.Context) ([]etcdops.Snapshot, error)
+	Snapshots(ctx context.Context) ([]nodeops.Snapshot, error)
 	// Plan makes a plan. It changes nothing.
 	Plan(ctx context.Context, r PlanRequest) (engine.Plan, error)
 	// Start begins to execute a plan. It returns engine.ErrRefused,

@@ -2,9 +2,11 @@ package backend
 
 import (
 	"fmt"
+
 	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/report"
@@ -18,8 +20,6 @@ type ClusterInfo struct {
 	Platform    string
 	// Drill is the name of the drill, empty outside one.
 	Drill string
-	// Deprecated: it is always zero; a drill has its goal in Drill.Scenario.
-	DrillGoal msg.Msg
 	// Login says who logs in to the nodes; zero where that goes without saying.
 	Login msg.Msg
 	// StateDir is where runs, reports and saved files are.
@@ -86,7 +86,7 @@ const (
 // and empty where the procedure needs none. Run is what a rollback takes back. Gone are the
 // nodes whose machines are to be taken for gone for good; each is confirmed by a phrase.
 type PlanRequest struct {
-	Procedure    etcdops.Procedure
+	Procedure    nodeops.Procedure
 	Nodes        []string
 	Gone         []string
 	Snapshot     string

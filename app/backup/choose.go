@@ -8,13 +8,14 @@ import (
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
-	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // ChooseSnapshots is Session.ChooseSnapshots for a command line: it also takes streams, and says which file a name
 // was taken for where that is not obvious.
-func (c Client) ChooseSnapshots(ctx context.Context, s *session.Session, given []workflows.SnapshotRef) ([]workflows.SnapshotRef, error) {
+func (c Client) ChooseSnapshots(ctx context.Context, s *session.Session, given []planning.SnapshotRef) ([]planning.SnapshotRef, error) {
 	refs := slices.Clone(given)
 	for i, ref := range refs {
 		if ref.Node != etcdops.LocalNode && ref.Node != "" {
@@ -25,7 +26,7 @@ func (c Client) ChooseSnapshots(ctx context.Context, s *session.Session, given [
 			return nil, err
 		}
 		if path != "" {
-			refs[i] = workflows.SnapshotRef{Node: etcdops.LocalNode, Path: path}
+			refs[i] = planning.SnapshotRef{Node: etcdops.LocalNode, Path: path}
 		}
 	}
 	chosen, err := s.ChooseSnapshots(ctx, refs)
@@ -41,8 +42,8 @@ func (c Client) ChooseSnapshots(ctx context.Context, s *session.Session, given [
 
 // ChooseSources is ChooseSnapshots for a request. A rebuild needs the nodes' archives, so there a directory stands for its
 // newest full backup.
-func (c Client) ChooseSources(ctx context.Context, s *session.Session, r workflows.Request) ([]workflows.SnapshotRef, error) {
-	if r.Procedure != etcdops.ProcedureRebuild || len(r.Snapshots) != 1 || !isDirectory(r.Snapshots[0].Path) {
+func (c Client) ChooseSources(ctx context.Context, s *session.Session, r planning.Request) ([]planning.SnapshotRef, error) {
+	if r.Procedure != nodeops.ProcedureRebuild || len(r.Snapshots) != 1 || !isDirectory(r.Snapshots[0].Path) {
 		return c.ChooseSnapshots(ctx, s, r.Snapshots)
 	}
 	chosen, err := s.ChooseSnapshots(ctx, r.Snapshots)
@@ -56,7 +57,7 @@ func (c Client) ChooseSources(ctx context.Context, s *session.Session, r workflo
 		return chosen, nil
 	}
 	c.Console.PrintWrapped(c.Console.T("archive.rebuild.older", "path", full, "newest", newest))
-	return s.ChooseSnapshots(ctx, []workflows.SnapshotRef{{Node: etcdops.LocalNode, Path: full}})
+	return s.ChooseSnapshots(ctx, []planning.SnapshotRef{{Node: etcdops.LocalNode, Path: full}})
 }
 
 func isDirectory(path string) bool {

@@ -9,13 +9,14 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/distro"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // newTestCluster returns a cluster with a server for each hash.
-func newTestCluster(platform etcdops.Platform, tokenHashes ...string) Cluster {
+func newTestCluster(platform nodeops.Platform, tokenHashes ...string) Cluster {
 	var f etcdops.Facts
 	for i, hash := range tokenHashes {
-		f.Nodes = append(f.Nodes, etcdops.NodeFacts{
+		f.Nodes = append(f.Nodes, nodeops.NodeFacts{
 			Node: string(rune('a' + i)), Reachable: true, Platform: platform, Distro: distro.Facts{DataDir: "/data", TokenHash: hash},
 		})
 	}
@@ -48,14 +49,14 @@ func TestDescribeRestore(t *testing.T) {
 		token   distro.TokenFit
 		want    string
 	}{
-		"fits":           {newTestCluster(etcdops.PlatformK3s, "aaa", ""), k3s, distro.TokenFits, "matches (hash aaa)"},
-		"rotated":        {newTestCluster(etcdops.PlatformRKE2, "bbb"), k3s, distro.TokenMismatch, "earlier copy of /data/server/token"},
-		"unread":         {newTestCluster(etcdops.PlatformK3s, ""), k3s, distro.TokenUnknown, "no server's token could be read"},
-		"servers differ": {newTestCluster(etcdops.PlatformK3s, "aaa", "bbb"), k3s, distro.TokenUnknown, "some servers only"},
-		"no key":         {newTestCluster(etcdops.PlatformK3s, "aaa"), plain, distro.TokenUnknown, "no /bootstrap key"},
-		"no checksum":    {newTestCluster(etcdops.PlatformK3s, "aaa"), copied, distro.TokenFits, "K3s does not restore a file without a checksum"},
+		"fits":           {newTestCluster(nodeops.PlatformK3s, "aaa", ""), k3s, distro.TokenFits, "matches (hash aaa)"},
+		"rotated":        {newTestCluster(nodeops.PlatformRKE2, "bbb"), k3s, distro.TokenMismatch, "earlier copy of /data/server/token"},
+		"unread":         {newTestCluster(nodeops.PlatformK3s, ""), k3s, distro.TokenUnknown, "no server's token could be read"},
+		"servers differ": {newTestCluster(nodeops.PlatformK3s, "aaa", "bbb"), k3s, distro.TokenUnknown, "some servers only"},
+		"no key":         {newTestCluster(nodeops.PlatformK3s, "aaa"), plain, distro.TokenUnknown, "no /bootstrap key"},
+		"no checksum":    {newTestCluster(nodeops.PlatformK3s, "aaa"), copied, distro.TokenFits, "K3s does not restore a file without a checksum"},
 		"no cluster":     {Cluster{}, k3s, "", "not checked"},
-		"kubeadm":        {newTestCluster(etcdops.PlatformKubeadm, ""), plain, "", ""},
+		"kubeadm":        {newTestCluster(nodeops.PlatformKubeadm, ""), plain, "", ""},
 		"k0s":            {Cluster{}, inspectedWith(etcddb.Distro{K0s: &etcddb.K0sArchive{PeerAddress: "10.0.0.1"}}), "", "peer address 10.0.0.1"},
 		"k0s without CA": {Cluster{}, inspectedWith(etcddb.Distro{K0s: &etcddb.K0sArchive{Missing: []string{"pki/ca.key"}}}), "", "unreadable: pki/ca.key"},
 	} {
@@ -68,7 +69,7 @@ func TestDescribeRestore(t *testing.T) {
 
 // TestSavedSnapshotAsksForTheToken: an archive without the token does not count as a full backup.
 func TestSavedSnapshotAsksForTheToken(t *testing.T) {
-	k3s, k0s := newTestCluster(etcdops.PlatformK3s, "aaa"), newTestCluster(etcdops.PlatformK0s, "")
+	k3s, k0s := newTestCluster(nodeops.PlatformK3s, "aaa"), newTestCluster(nodeops.PlatformK0s, "")
 	for name, c := range map[string]struct {
 		cluster  Cluster
 		archived string
@@ -80,7 +81,7 @@ func TestSavedSnapshotAsksForTheToken(t *testing.T) {
 		"k0s without":       {k0s, "", "Keep a copy of /data/pki"},
 		"kubeadm":           {Cluster{}, "", ""},
 	} {
-		full := c.cluster.isComplete(session.MasterFiles{Archived: etcdops.Archived{Files: []string{c.archived}}})
+		full := c.cluster.isComplete(session.MasterFiles{Archived: nodeops.Archived{Files: []string{c.archived}}})
 		requireNotes(t, name, c.cluster.DescribeSaved(inspectedWith(etcddb.Distro{TokenHashes: []string{"aaa"}}), full), c.want)
 	}
 }

@@ -21,7 +21,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/internal/scratch"
-	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // IsStdin reports whether a backup's name is that of standard input, with or without #MEMBER.
@@ -45,7 +45,7 @@ func (c Client) OpenSnapshot(ctx context.Context, s *session.Session, name, stdi
 
 func (c Client) chooseInDirectory(ctx context.Context, s *session.Session, dir string) (string, error) {
 	if s != nil {
-		chosen, err := s.ChooseSnapshots(ctx, []workflows.SnapshotRef{{Node: etcdops.LocalNode, Path: dir}})
+		chosen, err := s.ChooseSnapshots(ctx, []planning.SnapshotRef{{Node: etcdops.LocalNode, Path: dir}})
 		if err != nil {
 			return "", err
 		}

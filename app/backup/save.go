@@ -13,8 +13,8 @@ import (
 	"github.com/novatui/novatui/app/output"
 	"github.com/novatui/novatui/app/output/clierr"
 	"github.com/novatui/novatui/app/session"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/starvault"
 	"github.com/novatui/novatui/remote"
 )
@@ -197,7 +197,7 @@ func (c Client) printMasters(masters []session.MasterFiles, asJSON bool) error {
 			c.Console.PrintWrapped(c.Console.T("full.failed", "node", m.Node, "why", c.Console.FormatError(m.Err)))
 			continue
 		}
-		c.Console.PrintWrapped(c.Console.T("full.saved", "node", m.Node, "n", len(m.Files), "size", etcdops.SizeText(m.SizeBytes), "absent", m.Absent))
+		c.Console.PrintWrapped(c.Console.T("full.saved", "node", m.Node, "n", len(m.Files), "size", nodeops.SizeText(m.SizeBytes), "absent", m.Absent))
 		if len(m.Ignored) > 0 {
 			c.Console.PrintWrapped(c.Console.T("full.ignored", "node", m.Node, "processes", m.Ignored))
 		}

@@ -11,8 +11,8 @@ import (
 	"net"
 	"slices"
 
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // listCerts returns each certificate of a bundle once. They are its only binary data.
@@ -43,7 +43,7 @@ func reissueCerts(b *Bundle, rewrite func(string) string) (map[string]string, er
 			return nil, fmt.Errorf("anonymizing the certificate of %q: %w", old.Subject, err)
 		}
 		reissued[string(old.Raw)] = cert.Raw
-		ids[etcdops.KeyID(old.RawSubjectPublicKeyInfo)] = etcdops.KeyID(cert.RawSubjectPublicKeyInfo)
+		ids[nodeops.KeyID(old.RawSubjectPublicKeyInfo)] = nodeops.KeyID(cert.RawSubjectPublicKeyInfo)
 		ids[string(controlplane.IdentifyKey(old.PublicKey))] = string(controlplane.IdentifyKey(cert.PublicKey))
 	}
 	visitAll(b, func(der *[]byte) { *der = reissued[string(*der)] })

@@ -12,6 +12,8 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -61,20 +63,20 @@ type nameMap struct {
 
 func collectNames(b *Bundle) *nameMap {
 	m := &nameMap{replacements: map[string]string{}, counts: map[string]int{}, public: regexp.MustCompile(publicHosts)}
-	visitAll(b, func(n *etcdops.NodeFacts) { m.addHosts("node%d", n.Node) })
+	visitAll(b, func(n *nodeops.NodeFacts) { m.addHosts("node%d", n.Node) })
 	addHosts := func(names ...string) { m.addHosts(mentionedHost, names...) }
-	visitAll(b, func(n *etcdops.NodeFacts) { m.addHosts("machine%d", n.Address, n.Host.Hostname, n.Distro.NodeName) })
-	visitAll(b, func(env *etcdops.EnvFacts) {
+	visitAll(b, func(n *nodeops.NodeFacts) { m.addHosts("machine%d", n.Address, n.Host.Hostname, n.Distro.NodeName) })
+	visitAll(b, func(env *etcdconf.EnvFacts) {
 		m.addHosts("member%d", env.Name())
 		token, _ := env.Founded()
 		m.add("id%d", token)
 	})
-	visitAll(b, func(member *etcdops.Member) { m.addHosts("member%d", member.Name) })
+	visitAll(b, func(member *nodeops.Member) { m.addHosts("member%d", member.Name) })
 	visitAll(b, func(member *etcddb.ListedMember) { m.addHosts("member%d", member.Name) })
 	visitAll(b, func(h *etcdops.Heartbeat) { addHosts(h.Name) })
 	visitAll(b, func(l *controlplane.Lease) { addHosts(l.Host) })
 	visitAll(b, func(k *controlplane.Kubeconfig) { addHosts(k.ServerName) })
-	visitAll(b, func(c *etcdops.CertFacts) { addHosts(c.SANs...) })
+	visitAll(b, func(c *nodeops.CertFacts) { addHosts(c.SANs...) })
 	visitAll(b, func(h *engine.Holder) { addHosts(h.Host); m.add("user%d", h.Owner) })
 	m.addHosts("cluster%d", b.Facts.Config.Cluster)
 
@@ -128,8 +130,8 @@ func (m *nameMap) addHosts(format string, names ...string) {
 // addVariables adds OpenShift's NODE_<name>_IP and NODE_<name>_ETCD_*, which spell a node's name with underscores.
 func (m *nameMap) addVariables(b *Bundle, rewrite func(string) string) {
 	var names []string
-	visitAll(b, func(n *etcdops.NodeFacts) { names = append(names, n.Node, n.Host.Hostname, n.Env.Name()) })
-	visitAll(b, func(member *etcdops.Member) { names = append(names, member.Name) })
+	visitAll(b, func(n *nodeops.NodeFacts) { names = append(names, n.Node, n.Host.Hostname, n.Env.Name()) })
+	visitAll(b, func(member *nodeops.Member) { names = append(names, member.Name) })
 	spell := strings.NewReplacer("-", "_", ".", "_").Replace
 	for _, name := range slices.DeleteFunc(names, func(name string) bool { return len(name) > maxName }) {
 		for _, format := range []string{"NODE_%s_IP", "NODE_%s_ETCD"} {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/pemcert"
 	"github.com/novatui/novatui/test/testkit"
 )
@@ -30,12 +31,12 @@ func anonymize(t testing.TB, b *Bundle) *Bundle {
 func TestNoFieldKeepsAHost(t *testing.T) {
 	b := fillTexts(`etcd-Vega-1.pem\nvega-1 10.1.2.3:2380-\u003e10.1.2.4:1 %2F10.1.2.5 [2a02:6b8::f00d]:2380 ip-10-1-2-6 ` +
 		`https://altair:6443 node="deneb" sirius=https://[fd12::1]:2380 git.acme.com lb.msk7.acme.ru`)
-	b.Facts.Nodes = append(b.Facts.Nodes, etcdops.NodeFacts{Node: "vega-1.msk7.acme.ru"})
+	b.Facts.Nodes = append(b.Facts.Nodes, nodeops.NodeFacts{Node: "vega-1.msk7.acme.ru"})
 	b.Facts.Nodes[0].Node = "m1"
 	// The replacements are random, so no alternative may match other digits, decimal or hexadecimal.
 	left := regexp.MustCompile(`(?i)vega|10[._-]1[._-]2[._-]\d|2a02:6b8|fd12::|altair|deneb|sirius|acme|msk7`)
 	text := b.Facts.Nodes[0].Error
-	for _, b := range []*Bundle{b, {Facts: etcdops.Facts{Nodes: []etcdops.NodeFacts{{Node: "vega-1.msk7.acme.ru", Error: text}}}}} {
+	for _, b := range []*Bundle{b, {Facts: etcdops.Facts{Nodes: []nodeops.NodeFacts{{Node: "vega-1.msk7.acme.ru", Error: text}}}}} {
 		if found := left.FindAllString(encode(t, anonymize(t, b)), 10); found != nil {
 			t.Errorf("left: %v", found)
 		}
@@ -68,7 +69,7 @@ func TestHostsAsProgramsPrintThem(t *testing.T) {
 		{"rancher", "dev", "/var/lib/rancher /dev/sda https://kube-apiserver", "/var/lib/rancher /dev/sda https://kube-apiserver"},
 	} {
 		b := newBundle(c.line)
-		b.Facts.Nodes[0].Node, b.Facts.Nodes[0].Address, b.Facts.Members = c.node, "10.1.2.3", []etcdops.Member{{Name: c.member}}
+		b.Facts.Nodes[0].Node, b.Facts.Nodes[0].Address, b.Facts.Members = c.node, "10.1.2.3", []nodeops.Member{{Name: c.member}}
 		n := anonymize(t, b).Facts.Nodes[0]
 		ip := strings.Split(n.Address, ".")
 		if want := strings.NewReplacer("<a>", ip[0], "<b>", ip[1], "<c>", ip[2], "<d>", ip[3]).Replace(c.want); n.Journal[0].Text != want {
@@ -91,7 +92,7 @@ func TestSHA1SignatureStaysRefused(t *testing.T) {
 	der, err := x509.CreateCertificate(cryptorand.Reader, ca, ca, key.Public(), key)
 	testkit.Must(t, err)
 	b := newBundle()
-	b.Facts.Nodes[0].Certs = []etcdops.CertFacts{{DER: [][]byte{der}}}
+	b.Facts.Nodes[0].Certs = []nodeops.CertFacts{{DER: [][]byte{der}}}
 	for _, cert := range append(listCerts(b), listCerts(anonymize(t, b))...) {
 		if cert.CheckSignatureFrom(cert) == nil {
 			t.Errorf("the %s signature is accepted", cert.SignatureAlgorithm)
@@ -132,12 +133,12 @@ func TestCertificatesVerifyAsBefore(t *testing.T) {
 		certs, err := pemcert.Parse([]byte(issued.PEM))
 		testkit.Must(t, err)
 		b.Facts.Nodes[0].Certs = append(b.Facts.Nodes[0].Certs,
-			etcdops.CertFacts{DER: [][]byte{certs[0].Raw}, KeyIDs: []string{etcdops.KeyID(certs[0].RawSubjectPublicKeyInfo)}})
+			nodeops.CertFacts{DER: [][]byte{certs[0].Raw}, KeyIDs: []string{nodeops.KeyID(certs[0].RawSubjectPublicKeyInfo)}})
 	}
-	verify := func(n etcdops.NodeFacts) (results []bool) {
+	verify := func(n nodeops.NodeFacts) (results []bool) {
 		for _, c := range n.Certs {
 			certs := pki.ParseDER(c.DER)
-			results = append(results, etcdops.KeyID(certs[0].RawSubjectPublicKeyInfo) == c.KeyIDs[0])
+			results = append(results, nodeops.KeyID(certs[0].RawSubjectPublicKeyInfo) == c.KeyIDs[0])
 			for _, root := range n.Certs {
 				results = append(results, pemcert.VerifyChain(certs, pki.ParseDER(root.DER)))
 			}

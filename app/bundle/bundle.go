@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -42,7 +43,7 @@ type Local struct {
 	Snapshots     []etcddb.Copy         `json:"snapshots,omitempty"`
 	JobWarnings   []msg.Msg             `json:"job_warnings,omitempty"`
 	// Failed is the recommended procedure if it has just failed, and Instead what was advised in its place.
-	Failed  etcdops.Procedure      `json:"failed,omitempty"`
+	Failed  nodeops.Procedure      `json:"failed,omitempty"`
 	Instead etcdops.Recommendation `json:"instead,omitzero"`
 }
 
@@ -53,7 +54,7 @@ func (l Local) Advise(f etcdops.Facts, v etcdops.Verdict) (etcdops.Verdict, []wo
 	v, assessed := workflows.Advise(f, v, nil)
 	if l.Failed != "" && v.Recommended.Procedure == l.Failed {
 		v.Recommended = l.Instead
-		if l.Failed == etcdops.ProcedureFixCause { // It is left to a person.
+		if l.Failed == nodeops.ProcedureFixCause { // It is left to a person.
 			assessed = slices.DeleteFunc(assessed, func(a workflows.Assessed) bool { return a.Procedure == l.Failed })
 		}
 	}
@@ -64,16 +65,16 @@ func (l Local) Advise(f etcdops.Facts, v etcdops.Verdict) (etcdops.Verdict, []wo
 type Planning struct {
 	Copies etcdops.CopiesFacts `json:"copies,omitzero"`
 	// Snapshots were inspected for a restore.
-	Snapshots []etcdops.Snapshot `json:"snapshots,omitempty"`
+	Snapshots []nodeops.Snapshot `json:"snapshots,omitempty"`
 	// Agents says of each node whether the agent can run there.
-	Agents map[string]etcdops.OwnTool `json:"agents,omitempty"`
+	Agents map[string]nodeops.OwnTool `json:"agents,omitempty"`
 }
 
 // Summary is a verdict without its wording.
 type Summary struct {
 	State     etcdops.ClusterState `json:"state"`
 	Causes    []Cause              `json:"causes,omitempty"`
-	Procedure etcdops.Procedure    `json:"procedure"`
+	Procedure nodeops.Procedure    `json:"procedure"`
 }
 
 // Cause is a cause by its ID.
@@ -119,8 +120,8 @@ func (b *Bundle) DescribeDifference(v etcdops.Verdict) msg.Msg {
 
 // CountLogLines returns how many log lines the bundle has.
 func (b *Bundle) CountLogLines() (n int) {
-	visitAll(b, func(*etcdops.LogLine) { n++ })
+	visitAll(b, func(*nodeops.LogLine) { n++ })
 	visitAll(b, func(*controlplane.LogLine) { n++ })
-	visitAll(b, func(node *etcdops.NodeFacts) { n += len(node.OOM) + len(node.DiskErrors) })
+	visitAll(b, func(node *nodeops.NodeFacts) { n += len(node.OOM) + len(node.DiskErrors) })
 	return n
 }

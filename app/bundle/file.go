@@ -18,6 +18,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/backupfile"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/textfile"
 	"github.com/novatui/novatui/internal/text/untrusted"
 	"github.com/novatui/novatui/workflows/engine"
@@ -102,7 +103,7 @@ func unpack(ctx context.Context, path string) (content []byte, err error) {
 	case found > 1:
 		return nil, msg.Error{Msg: msg.M("cmd.bundle.several")}
 	case int64(len(content)) > limits.Bytes || errors.As(err, new(*backupfile.LimitError)):
-		return nil, msg.Error{Msg: msg.M("cmd.bundle.too-large", "limit", etcdops.SizeText(limits.Bytes))}
+		return nil, msg.Error{Msg: msg.M("cmd.bundle.too-large", "limit", nodeops.SizeText(limits.Bytes))}
 	}
 	return content, err
 }
@@ -127,7 +128,7 @@ func Decode(content []byte) (b *Bundle, err error) {
 		return nil, err
 	}
 	members := len(b.Facts.Nodes)
-	visitAll(b, func(list *[]etcdops.Member) { members = max(members, len(*list)) })
+	visitAll(b, func(list *[]nodeops.Member) { members = max(members, len(*list)) })
 	switch {
 	case len(b.Facts.Nodes) == 0 || b.Facts.CollectedAt.IsZero():
 		return nil, msg.Error{Msg: msg.M("cmd.bundle.empty")}
@@ -140,7 +141,7 @@ func Decode(content []byte) (b *Bundle, err error) {
 		}
 		return true
 	})
-	if slices.ContainsFunc(b.Facts.Nodes, func(n etcdops.NodeFacts) bool { return n.Node == "" }) {
+	if slices.ContainsFunc(b.Facts.Nodes, func(n nodeops.NodeFacts) bool { return n.Node == "" }) {
 		return nil, msg.Error{Msg: msg.M("cmd.bundle.nameless")}
 	}
 	return b, nil

@@ -15,10 +15,10 @@ import (
 	"testing"
 	"unicode/utf16"
 
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/backupfile"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit"
-	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 func readContent(t *testing.T, content string) (*Bundle, error) {
@@ -92,7 +92,7 @@ func FuzzEditedBundle(f *testing.F) {
 	for _, path := range listReported(f) {
 		b, err := Read(f.Context(), path)
 		testkit.Must(f, err)
-		visitAll(b, func(lines *[]etcdops.LogLine) { *lines = (*lines)[max(0, len(*lines)-10):] }) // for speed
+		visitAll(b, func(lines *[]nodeops.LogLine) { *lines = (*lines)[max(0, len(*lines)-10):] }) // for speed
 		originals = append(originals, b)
 	}
 	for seed := range uint64(20) {
@@ -117,9 +117,9 @@ func FuzzEditedBundle(f *testing.F) {
 		verdict, assessed := b.Diagnose()
 		testkit.Must(t, testkit.Expect(verdict.State != "", "no state"))
 		for _, a := range assessed {
-			request := workflows.Request{Procedure: a.Procedure, Nodes: a.Nodes, Gone: a.Gone}
-			if saved := b.Planning.Snapshots; a.Procedure == etcdops.ProcedureRestore && len(saved) > 0 {
-				request.Nodes, request.Snapshots = nil, []workflows.SnapshotRef{{Node: saved[0].Node, Path: saved[0].Path}}
+			request := planning.Request{Procedure: a.Procedure, Nodes: a.Nodes, Gone: a.Gone}
+			if saved := b.Planning.Snapshots; a.Procedure == nodeops.ProcedureRestore && len(saved) > 0 {
+				request.Nodes, request.Snapshots = nil, []planning.SnapshotRef{{Node: saved[0].Node, Path: saved[0].Path}}
 			}
 			_, _ = b.Plan(t.Context(), request) // It may refuse, and must not panic.
 		}

@@ -8,11 +8,12 @@ import (
 	"sync"
 	"unicode"
 
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/internal/text/lazyregexp"
 )
 
@@ -52,7 +53,7 @@ func (b *Bundle) Redact() (*Bundle, error) {
 	}
 	visitAll(redacted, redactArguments)
 	visitAll(redacted, redactVariables)
-	visitAll(redacted, func(l *etcdops.LogLine) { l.Text = base64Line.ReplaceAllString(l.Text, mask) })
+	visitAll(redacted, func(l *nodeops.LogLine) { l.Text = base64Line.ReplaceAllString(l.Text, mask) })
 	visitAll(redacted, func(l *controlplane.LogLine) { l.Text = base64Line.ReplaceAllString(l.Text, mask) })
 	rewriteTexts(redacted, redactText)
 	randomizeIDs(redacted, listSecretHashes(redacted))
@@ -106,7 +107,7 @@ func redactArguments(list *[]string) {
 	}
 }
 
-func redactVariables(env *etcdops.EnvFacts) {
+func redactVariables(env *etcdconf.EnvFacts) {
 	for name, value := range env.Values {
 		env.Values[name] = redactValue(name, value)
 	}
@@ -116,6 +117,6 @@ func redactVariables(env *etcdops.EnvFacts) {
 func listSecretHashes(b *Bundle) (hashes []string) {
 	visitAll(b, func(d *distro.Facts) { hashes = append(hashes, d.TokenHash, d.ConfiguredTokenHash) })
 	visitAll(b, func(d *etcddb.Distro) { hashes = append(hashes, d.TokenHashes...) })
-	visitAll(b, func(env *etcdops.EnvFacts) { hashes = append(hashes, env.SHA256) })
+	visitAll(b, func(env *etcdconf.EnvFacts) { hashes = append(hashes, env.SHA256) })
 	return hashes
 }

@@ -13,15 +13,16 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit"
 )
 
 func newBundle(lines ...string) *Bundle {
-	n := etcdops.NodeFacts{Node: "m1", Reachable: true}
+	n := nodeops.NodeFacts{Node: "m1", Reachable: true}
 	for i, line := range lines {
-		n.Journal = append(n.Journal, etcdops.LogLine{N: i + 1, Unit: "etcd", Text: line})
+		n.Journal = append(n.Journal, nodeops.LogLine{N: i + 1, Unit: "etcd", Text: line})
 	}
-	return &Bundle{Schema: Schema, Facts: etcdops.Facts{CollectedAt: time.Unix(1e9, 0).UTC(), Nodes: []etcdops.NodeFacts{n}}}
+	return &Bundle{Schema: Schema, Facts: etcdops.Facts{CollectedAt: time.Unix(1e9, 0).UTC(), Nodes: []nodeops.NodeFacts{n}}}
 }
 
 func encode(t testing.TB, b *Bundle) string {

@@ -8,8 +8,10 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/encryption"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // ErrOffline answers whatever needs the cluster.
@@ -19,7 +21,7 @@ var ErrOffline error = msg.Error{Msg: msg.M("cmd.bundle.offline")}
 const notSaved = "not in the bundle"
 
 // Plan builds a plan to read, with the steps of this version. It cannot be run.
-func (b *Bundle) Plan(ctx context.Context, r workflows.Request) (engine.Plan, error) {
+func (b *Bundle) Plan(ctx context.Context, r planning.Request) (engine.Plan, error) {
 	return workflows.Build(ctx, site{b.Planning}, b.Facts, diagnosis.Diagnose(b.Facts), r)
 }
 
@@ -51,13 +53,13 @@ func (s site) CompareCopy(_ context.Context, f etcdops.Facts, _, _ string) etcdo
 }
 
 // Inspect implements workflows.Site.
-func (s site) Inspect(_ context.Context, _ etcdops.Facts, node, path string, _ []etcdops.Snapshot) (etcdops.Snapshot, error) {
+func (s site) Inspect(_ context.Context, _ etcdops.Facts, node, path string, _ []nodeops.Snapshot) (nodeops.Snapshot, error) {
 	for _, snapshot := range s.Snapshots {
 		if snapshot.Node == node && snapshot.Path == path {
 			return snapshot, nil
 		}
 	}
-	return etcdops.Snapshot{}, msg.Error{Msg: msg.M("cmd.bundle.uninspected")}
+	return nodeops.Snapshot{}, msg.Error{Msg: msg.M("cmd.bundle.uninspected")}
 }
 
 // Equip implements workflows.Site.
@@ -85,7 +87,7 @@ func (site) Collect(_ context.Context, f etcdops.Facts, _ []string) (etcdops.Fac
 func (site) Status(_ context.Context, f etcdops.Facts) (etcdops.Facts, error) { return f, ErrOffline }
 
 // Readyz implements workflows.Site.
-func (site) Readyz(context.Context, string) etcdops.ReadyzFacts { return etcdops.ReadyzFacts{} }
+func (site) Readyz(context.Context, string) nodeops.ReadyzFacts { return nodeops.ReadyzFacts{} }
 
 // CountKeys implements workflows.Site.
 func (site) CountKeys(context.Context, string, int64) (int64, error) { return 0, ErrOffline }
@@ -96,4 +98,4 @@ func (site) Kubernetes(context.Context, string, int64) (etcdops.KubernetesFacts,
 }
 
 // OwnProgram implements workflows.Site.
-func (site) OwnProgram() etcdops.OwnProgram { return nil }
+func (site) OwnProgram() nodeops.OwnProgram { return nil }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/internal/text/wordwrap"
 	"github.com/novatui/novatui/remote"
@@ -172,7 +173,7 @@ func (c Console) completeCommand(command, flags string) string {
 }
 
 func (c Console) runsInOneStep(procedure string) bool {
-	return c.Attended && (slices.Contains(workflows.Repairs(), procedure) || procedure == string(etcdops.ProcedurePostRestore))
+	return c.Attended && (slices.Contains(workflows.Repairs(), procedure) || procedure == string(nodeops.ProcedurePostRestore))
 }
 
 // CompleteFixes returns commands with flags added to those of them that are our own.

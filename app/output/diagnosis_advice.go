@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/leaseclock"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
@@ -20,7 +21,7 @@ import (
 
 func (c Console) writeAdvice(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 	r := d.Recommended
-	if r.Procedure == string(etcdops.ProcedureNone) && d.State == string(etcdops.ClusterHealthy) && !r.Unsafe && !c.Wide {
+	if r.Procedure == string(nodeops.ProcedureNone) && d.State == string(etcdops.ClusterHealthy) && !r.Unsafe && !c.Wide {
 		c.writeSnapshots(b, d, pr)
 		b.WriteString("\n" + Wrap(r.Why, "", Width) + "\n")
 		return
@@ -33,11 +34,11 @@ func (c Console) writeAdvice(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 	c.writeIfGone(b, d, pr)
 	c.writeSnapshots(b, d, pr)
 	switch {
-	case r.Procedure == string(etcdops.ProcedureFixCause):
+	case r.Procedure == string(nodeops.ProcedureFixCause):
 		if d.Bundle == nil && slices.ContainsFunc(d.Procedures, func(p procedureJSON) bool { return p.Name == r.Procedure && p.Verdict != workflows.Blocked }) {
 			fmt.Fprintf(b, "\n%s\n  %s\n", pr.T("cmd.diagnose.next-run"), strings.TrimSpace("novatui repair "+d.Origin.Flags()))
 		}
-	case isPlannable(etcdops.Procedure(r.Procedure)):
+	case isPlannable(nodeops.Procedure(r.Procedure)):
 		c.writeNextCommand(b, d, pr)
 	}
 }
@@ -86,7 +87,7 @@ func writeAlternatives(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 			continue
 		}
 		r := result{p.Verdict, p.Why}
-		if r.why == "" && p.Name == string(etcdops.ProcedurePostRestore) {
+		if r.why == "" && p.Name == string(nodeops.ProcedurePostRestore) {
 			r.why = pr.T("cmd.postrestore.when")
 		}
 		if names[r] == nil {
@@ -122,7 +123,7 @@ func (c Console) writeIfGone(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 			said = pr.T("cmd.diagnose.if-gone", "n", len(p.Gone), "nodes", p.Gone)
 			b.WriteString("\n" + Wrap(said, "", Width) + "\n")
 		}
-		if p.Name != string(etcdops.ProcedureRemove) {
+		if p.Name != string(nodeops.ProcedureRemove) {
 			command += " --gone " + strings.Join(p.Gone, " --gone ")
 		}
 		b.WriteString("  " + c.completeCommand(command, "") + "\n")
@@ -131,10 +132,10 @@ func (c Console) writeIfGone(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 
 // withSuccessor lets a machine that may join take the place of one that would be removed.
 func withSuccessor(list []procedureJSON) []procedureJSON {
-	lost := slices.IndexFunc(list, func(p procedureJSON) bool { return p.Name == string(etcdops.ProcedureRemove) })
+	lost := slices.IndexFunc(list, func(p procedureJSON) bool { return p.Name == string(nodeops.ProcedureRemove) })
 	list = slices.Clone(list)
 	for i, p := range list {
-		if lost >= 0 && p.Name == string(etcdops.ProcedureJoin) && len(p.Gone) == 0 {
+		if lost >= 0 && p.Name == string(nodeops.ProcedureJoin) && len(p.Gone) == 0 {
 			list[i].Gone = list[lost].Gone
 		}
 	}
@@ -152,7 +153,7 @@ func (c Console) writeSnapshots(b *strings.Builder, d Diagnosis, pr *msg.Printer
 		d.Snapshots = d.backups
 	}
 	list := d.Snapshots
-	if d.Recommended.Procedure != string(etcdops.ProcedureRestore) && !c.Wide {
+	if d.Recommended.Procedure != string(nodeops.ProcedureRestore) && !c.Wide {
 		list = list[:min(len(list), maxSnapshots)]
 	}
 	if len(list) == 0 {
@@ -246,17 +247,17 @@ func describeSnapshot(s snapshotOnNode, pr *msg.Printer) []string {
 }
 
 // isPlannable reports whether `novatui plan` can make a plan of it.
-func isPlannable(p etcdops.Procedure) bool { return slices.Contains(workflows.Plannable(), string(p)) }
+func isPlannable(p nodeops.Procedure) bool { return slices.Contains(workflows.Plannable(), string(p)) }
 
 // planCommand is the command line that plans the recommendation, for a restore
 // with the newest snapshot. One that somebody else could have written is never named; without another
 // there is no command.
 func planCommand(r recommendedJSON, d Diagnosis) string {
-	parts, procedure, snapshots := []string{"novatui plan", r.Procedure}, etcdops.Procedure(r.Procedure), d.Snapshots
+	parts, procedure, snapshots := []string{"novatui plan", r.Procedure}, nodeops.Procedure(r.Procedure), d.Snapshots
 	if flags := d.Origin.Flags(); flags != "" {
 		parts = append(parts, flags)
 	}
-	if procedure == etcdops.ProcedureRebuild {
+	if procedure == nodeops.ProcedureRebuild {
 		if r.Snapshot == "" {
 			return ""
 		}
@@ -265,7 +266,7 @@ func planCommand(r recommendedJSON, d Diagnosis) string {
 	if r.Recovery == etcdops.RecoveryRescue {
 		parts = append(parts, "--rescue")
 	}
-	if procedure == etcdops.ProcedureRestore && r.Recovery != etcdops.RecoveryRescue {
+	if procedure == nodeops.ProcedureRestore && r.Recovery != etcdops.RecoveryRescue {
 		newest := ""
 		if r.Snapshot != "" {
 			newest = remote.Quote(r.Snapshot)

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -295,7 +296,7 @@ type snapshotOnNode struct {
 }
 
 // findAlarm returns a member's own alarm, or NOSPACE if any member of its cluster has raised it: all of them refuse writes.
-func findAlarm(f etcdops.Facts, e etcdops.EndpointFacts) string {
+func findAlarm(f etcdops.Facts, e nodeops.EndpointFacts) string {
 	const quotaAlarm = "NOSPACE"
 	if len(e.Alarms) > 0 {
 		return e.Alarms[0]
@@ -334,8 +335,8 @@ func encodeMembers(f etcdops.Facts, v etcdops.Verdict, pr *msg.Printer) []member
 				j.HashRevision = f.HashRevision
 			}
 			j.Error = memberError(n)
-			j.CrashLoop = m.State == etcdops.StateStarting && n.Service.FailsAgainAndAgain()
-			if m.State == etcdops.StateHealthy {
+			j.CrashLoop = m.State == nodeops.StateStarting && n.Service.FailsAgainAndAgain()
+			if m.State == nodeops.StateHealthy {
 				j.alarm = findAlarm(f, e)
 			}
 		}
@@ -345,7 +346,7 @@ func encodeMembers(f etcdops.Facts, v etcdops.Verdict, pr *msg.Printer) []member
 }
 
 // memberError is the first thing that went wrong on the way to a member.
-func memberError(n etcdops.NodeFacts) string {
+func memberError(n nodeops.NodeFacts) string {
 	for _, e := range []string{n.Error, n.Endpoint.Error, n.Endpoint.HealthError} {
 		if e != "" {
 			return remote.OneLine(e)
@@ -395,7 +396,7 @@ func encodeGuards(findings []engine.Finding, pr *msg.Printer) []guardJSON {
 }
 
 // encodeSnapshots lists the snapshots of all nodes in the order in which they are offered.
-func encodeSnapshots(snapshots []etcdops.Snapshot, pr *msg.Printer) []snapshotOnNode {
+func encodeSnapshots(snapshots []nodeops.Snapshot, pr *msg.Printer) []snapshotOnNode {
 	out := []snapshotOnNode{}
 	for _, s := range snapshots {
 		out = append(out, snapshotOnNode{Node: s.Node, Path: s.Path, SizeBytes: s.SizeBytes, Taken: s.Time(), Doubt: pr.S(s.Doubt.Message()),
@@ -418,7 +419,7 @@ type vendorStepJSON struct {
 	Commands []string `json:"commands"`
 }
 
-func encodeVendorSteps(p etcdops.Platform, pr *msg.Printer) []vendorStepJSON {
+func encodeVendorSteps(p nodeops.Platform, pr *msg.Printer) []vendorStepJSON {
 	var way []vendorStepJSON
 	for _, s := range p.VendorsWay() {
 		way = append(way, vendorStepJSON{On: pr.S(s.On), Commands: s.Commands})

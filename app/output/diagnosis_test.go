@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -54,18 +55,18 @@ func TestStoppedRestartDoesNotHideTheRejoin(t *testing.T) {
 // last and with the reason.
 func TestDiagnosisNamesNoPlantedSnapshot(t *testing.T) {
 	now := time.Date(2026, 11, 3, 14, 0, 0, 0, time.UTC)
-	good := etcdops.Snapshot{Node: "master-2", Path: "/backup/good.db", Modified: now.Add(-24 * time.Hour)}
-	planted := etcdops.Snapshot{Node: "master-1", Path: "/tmp/evil.db", Modified: now,
-		Doubt: etcdops.SnapshotDoubt{Reason: "owner", Who: "nobody"}}
+	good := nodeops.Snapshot{Node: "master-2", Path: "/backup/good.db", Modified: now.Add(-24 * time.Hour)}
+	planted := nodeops.Snapshot{Node: "master-1", Path: "/tmp/evil.db", Modified: now,
+		Doubt: nodeops.SnapshotDoubt{Reason: "owner", Who: "nobody"}}
 	for _, lang := range msg.Languages {
 		pr := msg.New(lang)
-		for want, files := range map[string][]etcdops.Snapshot{
+		for want, files := range map[string][]nodeops.Snapshot{
 			"--snapshot master-2:/backup/good.db": {planted, good},
 			"    novatui snapshot list\n":         {planted},
 		} {
 			d := Diagnosis{
 				Headline: "x", Recommended: recommendedJSON{Procedure: "restore"},
-				Snapshots: encodeSnapshots(etcdops.Facts{Nodes: []etcdops.NodeFacts{{Node: "master-1", Snapshots: files}}}.Snapshots(), pr),
+				Snapshots: encodeSnapshots(etcdops.Facts{Nodes: []nodeops.NodeFacts{{Node: "master-1", Snapshots: files}}}.Snapshots(), pr),
 			}
 			var b strings.Builder
 			if err := (Console{Stdout: &b, Printer: pr}).WriteDiagnosis(d); err != nil {
@@ -83,16 +84,16 @@ func TestDiagnosisNamesNoPlantedSnapshot(t *testing.T) {
 // nobody has to read JSON for a plan.
 func TestDiagnosisTellsUsersAndSnapshots(t *testing.T) {
 	since := time.Date(2026, 11, 3, 14, 3, 0, 0, time.UTC)
-	f := etcdops.Facts{Nodes: []etcdops.NodeFacts{{Node: "m1", Reachable: true}}}
+	f := etcdops.Facts{Nodes: []nodeops.NodeFacts{{Node: "m1", Reachable: true}}}
 	for i := range 7 {
-		f.Nodes[0].Snapshots = append(f.Nodes[0].Snapshots, etcdops.Snapshot{Node: "m1",
+		f.Nodes[0].Snapshots = append(f.Nodes[0].Snapshots, nodeops.Snapshot{Node: "m1",
 			Path: "/backup/" + string(rune('a'+i)) + ".db", Modified: since.Add(time.Duration(i) * time.Hour),
 		})
 	}
 	v := etcdops.Verdict{
 		State: etcdops.ClusterQuorumLost, Quorum: etcdops.Quorum{Needed: 2}, NoWritesSince: since,
 		Threats:     []msg.Msg{msg.M("threat.disk", "node", "m1", "percent", 97, "path", "/var/lib/etcd")},
-		Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureRestart},
+		Recommended: etcdops.Recommendation{Procedure: nodeops.ProcedureRestart},
 	}
 	for lang, words := range map[string][]string{
 		"en": {"Nothing can be deployed", "since " + msg.Stamp(since)[:10], "m1 is 97% full", "m1:/backup/g.db", "and 2 older"},
@@ -130,8 +131,8 @@ func TestRepairIsOneCommandAtATerminal(t *testing.T) {
 }
 
 func TestHealthyDiagnosisListsSavedBackupsAndNoFixes(t *testing.T) {
-	f, pr := etcdops.Facts{CollectedAt: time.Now(), Nodes: []etcdops.NodeFacts{{Node: "m1", Reachable: true}}}, msg.New("en")
-	v := etcdops.Verdict{State: etcdops.ClusterHealthy, Quorum: etcdops.Quorum{Holds: true}, Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureNone}}
+	f, pr := etcdops.Facts{CollectedAt: time.Now(), Nodes: []nodeops.NodeFacts{{Node: "m1", Reachable: true}}}, msg.New("en")
+	v := etcdops.Verdict{State: etcdops.ClusterHealthy, Quorum: etcdops.Quorum{Holds: true}, Recommended: etcdops.Recommendation{Procedure: nodeops.ProcedureNone}}
 	v.PotentialLoss.Saved = []etcddb.Copy{{Kind: etcddb.Snapshot, Path: "/home/ops/a.db", Modified: f.CollectedAt}}
 	var b strings.Builder
 	err := Console{Stdout: &b, Printer: pr}.WriteDiagnosis(NewDiagnosis(f, v, workflows.Assess(f, v), pr))

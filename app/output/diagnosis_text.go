@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -21,7 +22,7 @@ import (
 func (c Console) WriteDiagnosis(d Diagnosis) error {
 	var b strings.Builder
 	w, pr := c.Stdout, c.Printer.Marked()
-	if d.Recommended.Procedure == string(etcdops.ProcedureRebuild) {
+	if d.Recommended.Procedure == string(nodeops.ProcedureRebuild) {
 		return c.writeBlank(w, d, pr)
 	}
 	if d.undiagnosed {
@@ -212,7 +213,7 @@ func writeRuns(b *strings.Builder, d Diagnosis, pr *msg.Printer) {
 func (d Diagnosis) formatRunCommands(pr *msg.Printer) string {
 	names := d.RunNames
 	names.takesOver = d.Holder.needsTakeOver() && !d.Unfinished[0].Active
-	if fix := d.Recommended.Procedure; d.Unfinished[0].Standing == engine.Superseded && fix == string(etcdops.ProcedureSalvage) {
+	if fix := d.Recommended.Procedure; d.Unfinished[0].Standing == engine.Superseded && fix == string(nodeops.ProcedureSalvage) {
 		command := []string{"novatui", fix, d.Origin.Flags()} // It is the one such fix that needs no arguments.
 		if names.takesOver {
 			command = append(command, "--take-over")
@@ -238,7 +239,7 @@ func memberLabel(m memberJSON) string {
 // decide something: a member has no name, or the members' data differs.
 func (c Console) buildMembersTable(members []memberJSON) Table {
 	unnamed := slices.ContainsFunc(members, func(m memberJSON) bool { return m.Name == "" && m.ID != "" })
-	diverged := slices.ContainsFunc(members, func(m memberJSON) bool { return m.State == string(etcdops.StateInconsistent) })
+	diverged := slices.ContainsFunc(members, func(m memberJSON) bool { return m.State == string(nodeops.StateInconsistent) })
 	t := Table{Columns: []Column{
 		{Title: c.T("cmd.col.node"), CutTo: NameWidth},
 		{Title: c.T("cmd.col.member"), CutTo: NameWidth, Drop: dropMemberName(members)},
@@ -284,7 +285,7 @@ func dropMemberName(members []memberJSON) int {
 
 // procedureText is the name of a procedure, which is the same everywhere.
 func procedureText(pr *msg.Printer, name string) string {
-	if name == string(etcdops.ProcedureNone) {
+	if name == string(nodeops.ProcedureNone) {
 		return pr.T("cmd.procedure.none")
 	}
 	return pr.T("ui.procedure." + name)

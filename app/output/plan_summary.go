@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
@@ -32,7 +32,7 @@ func WritePlanSummary(w io.Writer, plan engine.Plan, pr *msg.Printer) error {
 func WritePlanTerms(w io.Writer, plan engine.Plan, pr *msg.Printer) error {
 	var b strings.Builder
 	b.WriteString(Wrap(pr.S(plan.Title), "", Width) + "\n")
-	if workflows.ReplacesCluster(etcdops.Procedure(plan.Procedure)) {
+	if workflows.ReplacesCluster(nodeops.Procedure(plan.Procedure)) {
 		plan.Afterwards = msg.Msg{} // The run ends with the commands for it.
 	}
 	if plan.NoReturnCosts && plan.NoReturnAt() > 0 {

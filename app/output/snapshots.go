@@ -18,6 +18,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/remote"
@@ -214,16 +215,16 @@ func (c Console) WriteObjects(name, namespace string, keys etcddb.KeyList, all i
 
 // ObjectList is the JSON of `novatui snapshot show -o json`.
 type ObjectList struct {
-	Kubernetes etcddb.Kubernetes `json:"kubernetes"`
-	Objects    []objects.Object  `json:"objects"`
-	Revision   int64             `json:"revision"`
-	Schema     string            `json:"schema"`
+	Kubernetes etcddb.Kubernetes   `json:"kubernetes"`
+	Objects    []kubeobject.Object `json:"objects"`
+	Revision   int64               `json:"revision"`
+	Schema     string              `json:"schema"`
 }
 
 // WriteObjectsJSON writes an ObjectList. It streams the objects, because a snapshot may have a million.
 func WriteObjectsJSON(w io.Writer, keys etcddb.KeyList, all iter.Seq[objects.Found]) error {
 	const opening = "\n  \"objects\": ["
-	empty, err := json.MarshalIndent(ObjectList{keys.Kubernetes, []objects.Object{}, keys.Revision, "novatui/objects/v1"}, "", "  ")
+	empty, err := json.MarshalIndent(ObjectList{keys.Kubernetes, []kubeobject.Object{}, keys.Revision, "novatui/objects/v1"}, "", "  ")
 	head, tail, _ := strings.Cut(string(empty), opening)
 	out := bufio.NewWriter(w)
 	_, _ = out.WriteString(head + opening) // Flush reports it
@@ -321,7 +322,7 @@ func (c Console) WriteChanges(d objects.Difference) error {
 	bounded, left := c.tableWidth() < math.MaxInt, 0
 	for _, part := range []struct {
 		label string
-		all   []objects.Object
+		all   []kubeobject.Object
 	}{
 		{"- " + c.T("copies.change.forward.removed"), d.Removed},
 		{"+ " + c.T("copies.change.forward.added"), d.Added},

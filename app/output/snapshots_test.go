@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 )
 
@@ -18,7 +19,7 @@ func TestStreamedObjectsAreTheListedOnes(t *testing.T) {
 		for i, key := range keys {
 			x.Changes = append(x.Changes, etcddb.Change{Revision: int64(i + 2), Key: key})
 		}
-		list := []objects.Object{}
+		list := []kubeobject.Object{}
 		for _, o := range objects.List(x) {
 			list = append(list, o.Object)
 		}

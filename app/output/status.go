@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/workflows"
 )
@@ -28,7 +29,7 @@ const (
 // It never leaves out a warning, or the advice for a cause that the command does not deal with.
 func (c Console) WriteStatus(d Diagnosis) error {
 	// A bundle's reader cannot run the fix, and the others are short as they are.
-	if c.Wide || d.Bundle != nil || d.undiagnosed || d.Recommended.Procedure == string(etcdops.ProcedureRebuild) {
+	if c.Wide || d.Bundle != nil || d.undiagnosed || d.Recommended.Procedure == string(nodeops.ProcedureRebuild) {
 		return c.WriteDiagnosis(d)
 	}
 	pr := c.Printer.Marked()
@@ -47,7 +48,7 @@ func (c Console) WriteStatus(d Diagnosis) error {
 
 // WriteNextStep prints what a repair leaves to the operator: the status without its tables and notes.
 func (c Console) WriteNextStep(d Diagnosis) error {
-	if d.undiagnosed || d.Recommended.Procedure == string(etcdops.ProcedureRebuild) {
+	if d.undiagnosed || d.Recommended.Procedure == string(nodeops.ProcedureRebuild) {
 		return c.WriteDiagnosis(d)
 	}
 	pr := c.Printer.Marked()
@@ -64,7 +65,7 @@ func (c Console) WriteNextStep(d Diagnosis) error {
 // listCauses returns the root causes that a status shows beside its command.
 func (c Console) listCauses(d Diagnosis, command string) []sharedCause {
 	causes := mergeRoots(c.listRoots(d), func(node string) bool {
-		isFixed := node == "" || slices.Contains(d.Recommended.Nodes, node) || workflows.ScopeOf(etcdops.Procedure(d.Recommended.Procedure)) == workflows.AllNodes
+		isFixed := node == "" || slices.Contains(d.Recommended.Nodes, node) || workflows.ScopeOf(nodeops.Procedure(d.Recommended.Procedure)) == workflows.AllNodes
 		return command != "" && isFixed
 	})
 	return slices.DeleteFunc(causes, func(c sharedCause) bool { return d.isLeftToRun(c.causeJSON) })
@@ -92,7 +93,7 @@ func (c Console) chooseCommand(d Diagnosis) string {
 		return strings.TrimSpace("novatui repair --take-over " + d.Origin.Flags())
 	case d.next.IsRunnable():
 		return strings.TrimSpace("novatui repair " + d.Origin.Flags())
-	case r.Procedure == string(etcdops.ProcedureFixCause) || !isPlannable(etcdops.Procedure(r.Procedure)):
+	case r.Procedure == string(nodeops.ProcedureFixCause) || !isPlannable(nodeops.Procedure(r.Procedure)):
 		return ""
 	}
 	c.Attended = c.Attended && d.findProcedure(r.Procedure).Runbook == "" // A runbook is only printed.
@@ -119,14 +120,14 @@ func (c Console) formatAnswer(d Diagnosis, command string, pr *msg.Printer) stri
 	b.WriteString(Wrap(d.Headline, "", Width) + "\n")
 	switch {
 	case command != "":
-		if len(r.Nodes) > 1 && workflows.ScopeOf(etcdops.Procedure(r.Procedure)) == workflows.AllNodes {
+		if len(r.Nodes) > 1 && workflows.ScopeOf(nodeops.Procedure(r.Procedure)) == workflows.AllNodes {
 			r.Nodes = nil
 		}
 		b.WriteString(Wrap(formatRecommended(r, pr), "", Width) + "\n" + commandIndent + command + "\n")
 		b.WriteString(Wrap(pr.T("cmd.status.asks")+" "+d.fixLoss, "", Width) + "\n")
-	case !d.next.Works || r.Procedure != string(etcdops.ProcedureNone):
+	case !d.next.Works || r.Procedure != string(nodeops.ProcedureNone):
 		b.WriteString(Wrap(r.Why, "", Width) + "\n")
-		if r.Procedure == string(etcdops.ProcedureRestore) {
+		if r.Procedure == string(nodeops.ProcedureRestore) {
 			b.WriteString(Wrap(pr.T("advice.next.find-snapshot", "flags", d.Origin.Flags()), "", Width) + "\n")
 		}
 	}

@@ -10,8 +10,10 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/etcdops/distro"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 )
 
@@ -48,7 +50,7 @@ func newLongDiagnosis() Diagnosis {
 		RaftApplied: 948_211_904, Revision: 848_211_904, DBSizeBytes: 1_200_000_000, DBInUseBytes: 900_000_000, Hash: "3123456789",
 	}
 	diverged := member
-	diverged.State = string(etcdops.StateInconsistent)
+	diverged.State = string(nodeops.StateInconsistent)
 	node := etcdops.KubernetesNode{Node: longNode, Layers: map[etcdops.Layer]etcdops.Claim{}}
 	for _, layer := range etcdops.Layers() {
 		node.Layers[layer] = etcdops.ClaimFailing
@@ -83,7 +85,7 @@ func printWith(t *testing.T, c Console, write func(Console) error) string {
 // TestTablesFit: every table stays a table within 80 and 120 columns. What is cut for that is whole in a pipe and with
 // -o wide, and the output says so.
 func TestTablesFit(t *testing.T) {
-	object := []objects.Object{{Kind: "ValidatingAdmissionPolicyBinding", Namespace: longSpace, Name: longObject}}
+	object := []kubeobject.Object{{Kind: "ValidatingAdmissionPolicyBinding", Namespace: longSpace, Name: longObject}}
 	run := Run{ID: "20261103-140314-readdress-00aa", Cluster: longNode, Started: taken, Overtaken: true, Done: 12, Left: 10}
 	for name, c := range map[string]struct {
 		write func(Console) error
@@ -144,7 +146,7 @@ func TestSnapshotsSayWhatTheyAreComparedWith(t *testing.T) {
 
 // TestChangesAreBoundedOnlyInATerminal also checks the marks, and that deletions come first.
 func TestChangesAreBoundedOnlyInATerminal(t *testing.T) {
-	one := []objects.Object{{Kind: "Pod", Namespace: "shop", Name: "web"}}
+	one := []kubeobject.Object{{Kind: "Pod", Namespace: "shop", Name: "web"}}
 	d := objects.Difference{Removed: one, Added: one}
 	for range maxRows {
 		d.Changed = append(d.Changed, one...)

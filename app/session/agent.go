@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/agent/agentfile"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // agentFinder is shared by all sessions, so that an agent is hashed, compressed and built once.
@@ -22,9 +23,9 @@ type agentFile struct {
 }
 
 // Describe implements etcdops.OwnProgram.
-func (f agentFile) Describe() (etcdops.ProgramFacts, error) {
+func (f agentFile) Describe() (nodeops.ProgramFacts, error) {
 	digest, err := f.Digest()
-	return etcdops.ProgramFacts{System: f.system, Processor: f.Arch, SizeBytes: digest.SizeBytes, SHA256: digest.SHA256}, err
+	return nodeops.ProgramFacts{System: f.system, Processor: f.Arch, SizeBytes: digest.SizeBytes, SHA256: digest.SHA256}, err
 }
 
 // Packed implements etcdops.OwnProgram.
@@ -52,7 +53,7 @@ func newAgents(warn func(node string, text msg.Msg)) agents {
 func (agents) CheckAgent(arch string) error { return agentFinder().Check(arch) }
 
 // FindAgent returns the agent for a node, and tells the operator where that is not the installed one.
-func (a agents) FindAgent(ctx context.Context, node, arch string) (etcdops.OwnProgram, error) {
+func (a agents) FindAgent(ctx context.Context, node, arch string) (nodeops.OwnProgram, error) {
 	file, err := agentFinder().Find(ctx, arch, func() { a.warn(node, msg.M("program.building", "name", agentfile.Name(arch))) })
 	if err != nil {
 		return nil, err
@@ -70,7 +71,7 @@ type agentClient struct {
 	programs *etcdops.NodePrograms
 }
 
-func (a agentClient) run(ctx context.Context, h etcdops.Host, do etcdops.OnNode) ([]byte, error) {
+func (a agentClient) run(ctx context.Context, h nodeops.Host, do nodeops.OnNode) ([]byte, error) {
 	conn, err := a.conns.Conn(ctx, h.Facts.Node)
 	if err != nil {
 		return nil, err

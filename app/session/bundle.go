@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/app/bundle"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -65,8 +66,8 @@ func (s site) readForPlans(ctx context.Context, f etcdops.Facts, v etcdops.Verdi
 	if err != nil {
 		return p
 	}
-	p.Snapshots, p.Copies = []etcdops.Snapshot{inspected}, s.CompareCopy(ctx, f, inspected.Node, inspected.Path).Copies
-	p.Agents = map[string]etcdops.OwnTool{}
+	p.Snapshots, p.Copies = []nodeops.Snapshot{inspected}, s.CompareCopy(ctx, f, inspected.Node, inspected.Path).Copies
+	p.Agents = map[string]nodeops.OwnTool{}
 	for _, n := range s.Equip(ctx, f).Nodes {
 		p.Agents[n.Node] = n.Versions.Own
 	}

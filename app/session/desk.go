@@ -16,8 +16,10 @@ import (
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/report"
 )
 
@@ -96,7 +98,7 @@ func (d *Desk) Status(ctx context.Context) (etcdops.Facts, error) {
 }
 
 // Snapshots implements backend.Backend.
-func (d *Desk) Snapshots(ctx context.Context) ([]etcdops.Snapshot, error) {
+func (d *Desk) Snapshots(ctx context.Context) ([]nodeops.Snapshot, error) {
 	d.choosing.RLock()
 	defer d.choosing.RUnlock()
 	f, err := d.LastFacts(ctx)
@@ -109,8 +111,8 @@ func (d *Desk) Snapshots(ctx context.Context) ([]etcdops.Snapshot, error) {
 	return listUsableSnapshots(f)
 }
 
-func listUsableSnapshots(f etcdops.Facts) ([]etcdops.Snapshot, error) {
-	usable := slices.DeleteFunc(f.Snapshots(), func(s etcdops.Snapshot) bool { return !s.Usable() })
+func listUsableSnapshots(f etcdops.Facts) ([]nodeops.Snapshot, error) {
+	usable := slices.DeleteFunc(f.Snapshots(), func(s nodeops.Snapshot) bool { return !s.Usable() })
 	if len(usable) == 0 && len(f.Copies.Unsearched) > 0 { // an empty list would claim that there is none
 		return nil, msg.Error{Msg: f.ExplainNoSnapshot()}
 	}
@@ -123,7 +125,7 @@ func (d *Desk) Plan(ctx context.Context, r backend.PlanRequest) (engine.Plan, er
 	d.Withdraw()
 	d.withdrawn()
 	defer context.AfterFunc(ctx, d.yieldCheck(r))()
-	if r.Procedure == etcdops.ProcedureRollback {
+	if r.Procedure == nodeops.ProcedureRollback {
 		// Another machine may have resumed the run since, or rolled it back.
 		if err := d.Adopt(ctx, d.LookElsewhere(ctx, d.conns.connected(), r.Run), r.Run, false); err != nil {
 			return engine.Plan{}, err
@@ -142,13 +144,13 @@ func (d *Desk) Plan(ctx context.Context, r backend.PlanRequest) (engine.Plan, er
 	return plan, err
 }
 
-func convertRequest(r backend.PlanRequest) workflows.Request {
-	request := workflows.Request{Procedure: r.Procedure, Nodes: r.Nodes, DeleteNodes: r.DeleteNodes}
-	if r.Procedure != etcdops.ProcedureRemove { // there the nodes themselves are gone
+func convertRequest(r backend.PlanRequest) planning.Request {
+	request := planning.Request{Procedure: r.Procedure, Nodes: r.Nodes, DeleteNodes: r.DeleteNodes}
+	if r.Procedure != nodeops.ProcedureRemove { // there the nodes themselves are gone
 		request.Gone = r.Gone
 	}
 	if r.Snapshot != "" {
-		request.Snapshots = []workflows.SnapshotRef{{Node: r.SnapshotNode, Path: r.Snapshot}}
+		request.Snapshots = []planning.SnapshotRef{{Node: r.SnapshotNode, Path: r.Snapshot}}
 	}
 	if workflows.ScopeOf(r.Procedure) == workflows.AllNodes {
 		request.Nodes = nil
@@ -157,7 +159,7 @@ func convertRequest(r backend.PlanRequest) workflows.Request {
 }
 
 // buildPlan makes a plan from fresh facts.
-func (d *Desk) buildPlan(ctx context.Context, request workflows.Request) (_ engine.Plan, err error) {
+func (d *Desk) buildPlan(ctx context.Context, request planning.Request) (_ engine.Plan, err error) {
 	if request.Snapshots, err = d.ChooseSnapshots(ctx, request.Snapshots); err != nil {
 		return engine.Plan{}, err
 	}

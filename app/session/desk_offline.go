@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/app/bundle"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -45,7 +46,7 @@ func (d offlineDesk) Collect(context.Context) (etcdops.Facts, etcdops.Verdict, [
 }
 
 // Snapshots implements backend.Backend.
-func (d offlineDesk) Snapshots(context.Context) ([]etcdops.Snapshot, error) {
+func (d offlineDesk) Snapshots(context.Context) ([]nodeops.Snapshot, error) {
 	f := d.saved.Planning.AddCopies(d.saved.Facts)
 	if f.Copies.LookedAt.IsZero() {
 		return nil, msg.Error{Msg: msg.M("cmd.bundle.unsearched")}
@@ -55,7 +56,7 @@ func (d offlineDesk) Snapshots(context.Context) ([]etcdops.Snapshot, error) {
 
 // Plan implements backend.Backend.
 func (d offlineDesk) Plan(ctx context.Context, r backend.PlanRequest) (engine.Plan, error) {
-	if r.Recovery != "" || r.Procedure == etcdops.ProcedureRebuild {
+	if r.Recovery != "" || r.Procedure == nodeops.ProcedureRebuild {
 		return engine.Plan{}, msg.Error{Msg: msg.M("cmd.bundle.needs-data")}
 	}
 	return d.saved.Plan(ctx, convertRequest(r))

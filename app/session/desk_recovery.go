@@ -8,12 +8,13 @@ import (
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // recovered is a snapshot that a replay or a rescue has made.
 type recovered struct {
 	situation string
-	request   workflows.Request
+	request   planning.Request
 	// shown means that the operator has seen a plan with it, and may have saved that.
 	shown bool
 }
@@ -33,7 +34,7 @@ func (d *Desk) CheckLoss(ctx context.Context, r backend.PlanRequest) (dataloss.S
 	d.mu.Unlock()
 	d.planning.Lock()
 	defer d.planning.Unlock()
-	plan, err := d.reuseOrRecover(ctx, r, func(ctx context.Context, request workflows.Request) (engine.Plan, error) {
+	plan, err := d.reuseOrRecover(ctx, r, func(ctx context.Context, request planning.Request) (engine.Plan, error) {
 		d.choosing.Lock()
 		defer d.choosing.Unlock()
 		return d.buildPlan(ctx, request)

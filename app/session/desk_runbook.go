@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/monitor"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -75,7 +76,7 @@ func awaitChange(ctx context.Context, collector *etcdops.Collector, facts etcdop
 	}
 }
 
-func isUnchanged(a, b etcdops.NodeFacts) bool {
+func isUnchanged(a, b nodeops.NodeFacts) bool {
 	return a.Service.State == b.Service.State && a.Service.MainPID == b.Service.MainPID &&
 		a.Endpoint.ClusterID == b.Endpoint.ClusterID && a.Endpoint.Healthy == b.Endpoint.Healthy
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/download"
 	"github.com/novatui/novatui/remote/inventory"
@@ -81,7 +82,7 @@ func (r replicas) findRuns(ctx context.Context, nodes []remote.Node, only string
 func (r replicas) addRollbacks(ctx context.Context, h Elsewhere, byRun map[string][]copyAt, only string) {
 	ids := slices.DeleteFunc(slices.Sorted(maps.Keys(byRun)), func(id string) bool {
 		_, fetched := h.Found[id]
-		return fetched || !isOf(id, etcdops.ProcedureRollback) || !r.wanted(id, byRun[id], true)
+		return fetched || !isOf(id, nodeops.ProcedureRollback) || !r.wanted(id, byRun[id], true)
 	})
 	if len(ids) == 0 {
 		return
@@ -181,7 +182,7 @@ func (h Elsewhere) checkNotUndone(id string, takeOver bool) error {
 		}
 	}
 	for by := range h.Bad {
-		if isOf(by, etcdops.ProcedureRollback) && mayFollow(by, id) && !takeOver {
+		if isOf(by, nodeops.ProcedureRollback) && mayFollow(by, id) && !takeOver {
 			return fmt.Errorf("%w: %w", engine.ErrRefused, msg.Error{Msg: msg.M("rollback.unread", "run", id, "by", by)})
 		}
 	}
@@ -249,7 +250,7 @@ func (r replicas) addRunDirs(ctx context.Context, f etcdops.Facts, plan engine.P
 	for i := range f.Nodes {
 		n := &f.Nodes[i]
 		for _, m := range found[n.Node] {
-			dir := etcdops.Host{Facts: *n}.RunDir(m.Tag)
+			dir := nodeops.Host{Facts: *n}.RunDir(m.Tag)
 			if m.Tag == plan.Tag && !slices.Contains(n.Runs, dir) {
 				n.Runs = append(slices.Clone(n.Runs), dir)
 			}
@@ -320,7 +321,7 @@ func (r replicas) fetchFile(ctx context.Context, c copyAt, file string) ([]byte,
 }
 
 // isOf reports whether the ID of a run names a procedure.
-func isOf(id string, p etcdops.Procedure) bool { return engine.IsRunOf(id, string(p)) }
+func isOf(id string, p nodeops.Procedure) bool { return engine.IsRunOf(id, string(p)) }
 
 // mayFollow reports whether a run may have begun after another. Their IDs begin with the times of two machines, whose
 // clocks may differ by a time zone.

@@ -15,19 +15,20 @@ import (
 	"github.com/novatui/novatui/etcdops/agent/protocol"
 	"github.com/novatui/novatui/etcdops/data/encryption"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
 
 // The limits of the agent's requests about encryption.
 var (
-	sampleLimits  = etcdops.OnNode{Limit: 10 * time.Minute, MaxOutput: 32 << 20}
-	keyLimits     = etcdops.OnNode{Limit: 2 * encryption.SearchTimeout}
-	decryptLimits = etcdops.OnNode{Limit: 2 * time.Minute, MaxOutput: 400 << 20}
+	sampleLimits  = nodeops.OnNode{Limit: 10 * time.Minute, MaxOutput: 32 << 20}
+	keyLimits     = nodeops.OnNode{Limit: 2 * encryption.SearchTimeout}
+	decryptLimits = nodeops.OnNode{Limit: 2 * time.Minute, MaxOutput: 400 << 20}
 )
 
 // queryAgent sends a request to a node's agent.
-func queryAgent[R any](ctx context.Context, a agentClient, f etcdops.Facts, node string, q protocol.Query[R], do etcdops.OnNode) (response R, err error) {
+func queryAgent[R any](ctx context.Context, a agentClient, f etcdops.Facts, node string, q protocol.Query[R], do nodeops.OnNode) (response R, err error) {
 	h, err := f.Host(node)
 	if err != nil {
 		return response, err
@@ -41,7 +42,7 @@ func queryAgent[R any](ctx context.Context, a agentClient, f etcdops.Facts, node
 }
 
 // feedAgent is queryAgent for a request with standard input.
-func feedAgent[I, R any](ctx context.Context, a agentClient, f etcdops.Facts, node string, q protocol.InputQuery[I, R], input I, do etcdops.OnNode) (response R, err error) {
+func feedAgent[I, R any](ctx context.Context, a agentClient, f etcdops.Facts, node string, q protocol.InputQuery[I, R], input I, do nodeops.OnNode) (response R, err error) {
 	if do.Input, err = q.EncodeInput(input); err != nil {
 		return response, err
 	}
@@ -56,9 +57,9 @@ func (s site) CheckEncryption(ctx context.Context, f etcdops.Facts, source encry
 	if err != nil {
 		return encryption.Check{Error: remote.OneLine(err.Error())}
 	}
-	servers := slices.DeleteFunc(slices.Clone(f.Nodes), func(n etcdops.NodeFacts) bool { return n.KeyFile == "" && len(n.APIEtcd) == 0 })
+	servers := slices.DeleteFunc(slices.Clone(f.Nodes), func(n nodeops.NodeFacts) bool { return n.KeyFile == "" && len(n.APIEtcd) == 0 })
 	check := encryption.Check{Keys: encryption.ListKeys(samples), Nodes: make([]encryption.Result, len(servers))}
-	for i, err := range remote.Each(servers, func(i int, n etcdops.NodeFacts) (err error) {
+	for i, err := range remote.Each(servers, func(i int, n nodeops.NodeFacts) (err error) {
 		check.Nodes[i], err = s.agent.checkKeys(ctx, f, n, samples)
 		return err
 	}) {
@@ -86,7 +87,7 @@ func (a agentClient) readSamples(ctx context.Context, f etcdops.Facts, source en
 	return queryAgent(ctx, a, f, source.Node, &protocol.Sample{Target: protocol.Target{File: source.Path, Root: n.Root}}, sampleLimits)
 }
 
-func (a agentClient) checkKeys(ctx context.Context, f etcdops.Facts, n etcdops.NodeFacts, samples []encryption.Sample) (encryption.Result, error) {
+func (a agentClient) checkKeys(ctx context.Context, f etcdops.Facts, n nodeops.NodeFacts, samples []encryption.Sample) (encryption.Result, error) {
 	if n.KeyFile == "" {
 		return encryption.Result{Problems: encryption.Config{}.ListProblems(samples)}, nil
 	}
@@ -98,9 +99,9 @@ func (a agentClient) checkKeys(ctx context.Context, f etcdops.Facts, n etcdops.N
 // findKeys searches this machine and the nodes for configurations that decrypt the samples. A machine that cannot be
 // searched adds nothing.
 func (a agentClient) findKeys(ctx context.Context, f etcdops.Facts, source encryption.Location, samples []encryption.Sample) []encryption.Result {
-	machines := slices.DeleteFunc(append([]etcdops.NodeFacts{{}}, f.Nodes...), func(n etcdops.NodeFacts) bool { return n.Node != "" && !n.Reachable })
+	machines := slices.DeleteFunc(append([]nodeops.NodeFacts{{}}, f.Nodes...), func(n nodeops.NodeFacts) bool { return n.Node != "" && !n.Reachable })
 	found := make([][]encryption.Result, len(machines))
-	remote.Each(machines, func(i int, n etcdops.NodeFacts) (err error) {
+	remote.Each(machines, func(i int, n nodeops.NodeFacts) (err error) {
 		places := encryption.Places{Dirs: listBackupDirs(f, n)}
 		if n.Node == source.Node {
 			places.Snapshot = source.Path
@@ -121,7 +122,7 @@ func (a agentClient) findKeys(ctx context.Context, f etcdops.Facts, source encry
 }
 
 // listBackupDirs returns the directories of a machine in which an old encryption configuration may be.
-func listBackupDirs(f etcdops.Facts, n etcdops.NodeFacts) []string {
+func listBackupDirs(f etcdops.Facts, n nodeops.NodeFacts) []string {
 	var dirs []string
 	for _, c := range f.Copies.List {
 		if nameMachine(f, c.Node) == n.Node && c.Kind == etcddb.Snapshot {

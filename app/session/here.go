@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote/inventory"
 )
 
@@ -22,9 +22,9 @@ func RunsEtcd(root string) bool {
 		_, err := os.Stat(filepath.Join(root, path))
 		return err == nil
 	}
-	manifest := etcdops.PlatformKubeadm.Traits().Manifest("etcd")
+	manifest := nodeops.PlatformKubeadm.Traits().Manifest("etcd")
 	for _, path := range []string{
-		inventory.DefaultEnvFile, manifest, etcdops.PlatformOpenShift.Traits().Manifest("etcd"),
+		inventory.DefaultEnvFile, manifest, nodeops.PlatformOpenShift.Traits().Manifest("etcd"),
 		"/etc/systemd/system/" + inventory.DefaultUnit, "/usr/lib/systemd/system/" + inventory.DefaultUnit, "/lib/systemd/system/" + inventory.DefaultUnit,
 	} {
 		if there(path) {

@@ -18,6 +18,7 @@ import (
 	"github.com/novatui/novatui/internal/scratch"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // An intermediate file is the snapshot that a replay or a rescue makes for one plan, or one that came from a pipe. It
@@ -146,7 +147,7 @@ func (s *Session) cleanIntermediates() {
 }
 
 // findLocalSource returns the snapshot on this machine that a request restores, or "".
-func findLocalSource(r workflows.Request) string {
+func findLocalSource(r planning.Request) string {
 	if len(r.Snapshots) == 0 || r.Snapshots[0].Node != etcdops.LocalNode {
 		return ""
 	}
@@ -158,7 +159,7 @@ func findLocalSource(r workflows.Request) string {
 }
 
 // isRecovery reports whether a request's snapshot was made for it.
-func isRecovery(r workflows.Request) bool { return r.Rescue != nil || r.Replay.BaseRevision > 0 }
+func isRecovery(r planning.Request) bool { return r.Rescue != nil || r.Replay.BaseRevision > 0 }
 
 // FindIntermediate returns the snapshot that a replay or a rescue has made for a plan, or "".
 func FindIntermediate(plan engine.Plan) string {
@@ -170,7 +171,7 @@ func FindIntermediate(plan engine.Plan) string {
 }
 
 // claimSource has a snapshot expire that was made for a request, and keeps one that the operator has named.
-func (d StateDir) claimSource(r workflows.Request) error {
+func (d StateDir) claimSource(r planning.Request) error {
 	path := findLocalSource(r)
 	if isRecovery(r) {
 		return d.TrackIntermediate(path)
@@ -189,7 +190,7 @@ func isFinallyBlocked(plan engine.Plan) bool {
 }
 
 // checkIntermediate refuses a saved plan whose intermediate file is gone.
-func checkIntermediate(r workflows.Request) error {
+func checkIntermediate(r planning.Request) error {
 	path := findLocalSource(r)
 	if isStream(path) && isMissing(path) {
 		return fmt.Errorf("%w: %w", engine.ErrRefused, msg.Error{Msg: msg.M("local.stream.gone", "path", path)})

@@ -10,6 +10,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 func TestOnlyIntermediateFilesAreDeleted(t *testing.T) {
@@ -18,7 +19,7 @@ func TestOnlyIntermediateFilesAreDeleted(t *testing.T) {
 		report, neighbour = "rescued_prod_2026-01-01_000000_41.tsv", "master_files_rescued_prod_2026-01-01_000000_413_m1.tar.gz"
 	)
 	claim := func(d StateDir, path string, rescue *workflows.Rescue) error {
-		return d.claimSource(workflows.Request{Snapshots: []workflows.SnapshotRef{{Node: etcdops.LocalNode, Path: path}}, Rescue: rescue})
+		return d.claimSource(planning.Request{Snapshots: []planning.SnapshotRef{{Node: etcdops.LocalNode, Path: path}}, Rescue: rescue})
 	}
 	expire := func(after time.Duration) func(StateDir, string) error {
 		return func(d StateDir, _ string) error { return d.expireIntermediates(time.Now().Add(after)) }

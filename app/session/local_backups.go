@@ -18,10 +18,12 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // maxRemembered bounds the directories that are remembered for a cluster: a job may make a new one every night.
@@ -125,7 +127,7 @@ func (b *localBackups) list() etcdops.LocalBackups {
 }
 
 // choose makes the local files among refs a part of every following diagnosis, as they would be on a node.
-func (b *localBackups) choose(refs []workflows.SnapshotRef) {
+func (b *localBackups) choose(refs []planning.SnapshotRef) {
 	var paths []string
 	for _, ref := range refs {
 		if ref.Node == etcdops.LocalNode {
@@ -140,7 +142,7 @@ func (b *localBackups) choose(refs []workflows.SnapshotRef) {
 // ChooseSnapshots returns the files that a restore from refs would read, and must precede its diagnosis. A path
 // without a node is that of a file on the nodes, or else on this machine. A local directory stands for its newest
 // snapshot.
-func (s *Session) ChooseSnapshots(ctx context.Context, refs []workflows.SnapshotRef) ([]workflows.SnapshotRef, error) {
+func (s *Session) ChooseSnapshots(ctx context.Context, refs []planning.SnapshotRef) ([]planning.SnapshotRef, error) {
 	s.backups.choose(nil)
 	refs = slices.Clone(refs)
 	for i, ref := range refs {
@@ -155,14 +157,14 @@ func (s *Session) ChooseSnapshots(ctx context.Context, refs []workflows.Snapshot
 		if err != nil {
 			return nil, err
 		}
-		refs[i] = workflows.SnapshotRef{Node: etcdops.LocalNode, Path: path}
+		refs[i] = planning.SnapshotRef{Node: etcdops.LocalNode, Path: path}
 	}
 	s.backups.choose(refs)
 	return refs, nil
 }
 
 // isLocal reports whether a reference means a file or a directory of this machine.
-func (p *prober) isLocal(ctx context.Context, ref workflows.SnapshotRef) (bool, error) {
+func (p *prober) isLocal(ctx context.Context, ref planning.SnapshotRef) (bool, error) {
 	if ref.Node != "" {
 		return ref.Node == etcdops.LocalNode, nil
 	}
@@ -229,7 +231,7 @@ func (b *localBackups) estimateLoss(f etcdops.Facts, v etcdops.Verdict) etcdops.
 // isContinued reports whether a WAL archive may continue a snapshot of this machine.
 func isContinued(snapshot string) bool {
 	info, err := os.Stat(snapshot)
-	return err == nil && walarchive.MayContinue(etcdops.Snapshot{Node: etcdops.LocalNode, Path: snapshot, Modified: info.ModTime()})
+	return err == nil && walarchive.MayContinue(nodeops.Snapshot{Node: etcdops.LocalNode, Path: snapshot, Modified: info.ModTime()})
 }
 
 // findFullBackup returns the snapshot of the newest full backup that this machine has saved of the cluster whose nodes
@@ -239,7 +241,7 @@ func (b *localBackups) findFullBackup(f etcdops.Facts) string {
 		return found
 	}
 	for _, saved := range b.list().Saved {
-		ours := saved.Cluster == b.cluster.Name || slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
+		ours := saved.Cluster == b.cluster.Name || slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
 			return slices.ContainsFunc(etcdops.HostsOf(saved.Snapshot.PeerURLs), n.HasAddress)
 		})
 		if !ours {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/workflows"
@@ -94,7 +95,7 @@ func checkOurs(c inventory.Cluster, plan engine.Plan) error {
 
 // isLabReplaced reports whether another lab has been created in the directories of these nodes. Machine IDs decide,
 // because a restore changes the cluster ID. A fault can reinstall a node, so one that is still the same is enough.
-func isLabReplaced(nodes []etcdops.NodeFacts) (replaced bool) {
+func isLabReplaced(nodes []nodeops.NodeFacts) (replaced bool) {
 	for _, n := range nodes {
 		if n.Root == "" || n.Host.MachineID == "" {
 			continue
@@ -136,7 +137,7 @@ func (d StateDir) Undoable(id string) (engine.Plan, engine.State, error) {
 // that cannot be read as a run is not among them; `novatui history` names it.
 func listUnfinished(dir string) []engine.RunInfo {
 	return engine.SelectRuns(dir, func(id string, last engine.Event) bool {
-		return last.Type != engine.RunDone || isOf(id, etcdops.ProcedureRollback)
+		return last.Type != engine.RunDone || isOf(id, nodeops.ProcedureRollback)
 	})
 }
 

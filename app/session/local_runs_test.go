@@ -12,12 +12,12 @@ import (
 	"testing/fstest"
 	"time"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/test/testkit"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 func TestRunOfARemovedLabIsNotOurs(t *testing.T) {
@@ -32,14 +32,14 @@ func TestRunOfARemovedLabIsNotOurs(t *testing.T) {
 		{"production", []string{"new", "new"}, true},
 	} {
 		cluster := inventory.Cluster{Name: "oak", Environment: c.environment}
-		var before workflows.Stored
+		var before planning.Stored
 		for i, id := range c.machines {
 			n := remote.Node{Name: fmt.Sprint("m", i), Root: t.TempDir()}
 			if err := os.CopyFS(n.Root, fstest.MapFS{"etc/machine-id": {Data: []byte(id + "\n")}}); err != nil {
 				t.Fatal(err)
 			}
 			cluster.Nodes = append(cluster.Nodes, n)
-			before.Facts.Nodes = append(before.Facts.Nodes, etcdops.NodeFacts{Node: n.Name, Root: n.Root, Host: etcdops.HostFacts{MachineID: "old"}})
+			before.Facts.Nodes = append(before.Facts.Nodes, nodeops.NodeFacts{Node: n.Name, Root: n.Root, Host: nodeops.HostFacts{MachineID: "old"}})
 		}
 		basis, _ := json.Marshal(before)
 		if err := checkOurs(cluster, engine.Plan{Cluster: "oak", Input: []byte("{}"), Basis: basis}); (err == nil) != c.ours {

@@ -15,9 +15,11 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/backupfile"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // prober collects facts about the cluster, and keeps the newest with their verdict.
@@ -33,7 +35,7 @@ type prober struct {
 	// ahead is of the look for nodes that nobody named, or of lookAhead. A diagnosis uses it once, and only while it is fresh.
 	ahead atomic.Pointer[etcdops.Facts]
 	// outage is the last diagnosis that knew since when writes fail.
-	outage atomic.Pointer[workflows.Stored]
+	outage atomic.Pointer[planning.Stored]
 
 	mu sync.Mutex
 	// The newest facts, and the judgement over them, which is made when somebody first
@@ -91,7 +93,7 @@ func (p *prober) keep(f etcdops.Facts, err error) (etcdops.Facts, error) {
 	if err != nil {
 		return f, fmt.Errorf("looking at the cluster: %w", err)
 	}
-	f = p.programs.NoteUninspected(f, etcdops.ProgramFacts{System: runtime.GOOS, Processor: runtime.GOARCH})
+	f = p.programs.NoteUninspected(f, nodeops.ProgramFacts{System: runtime.GOOS, Processor: runtime.GOARCH})
 	f.Stops = p.listStops(f)
 	if ended := p.endedHolders.Load(); ended != nil {
 		f.EndedHolders = *ended
@@ -126,12 +128,12 @@ func (p *prober) judgeKept(f etcdops.Facts) (etcdops.Facts, etcdops.Verdict) {
 // dateOutage returns a verdict with the start of its outage, if an earlier one knew it.
 func (p *prober) dateOutage(f etcdops.Facts, v etcdops.Verdict) etcdops.Verdict {
 	if earlier := p.outage.Load(); earlier != nil {
-		v.NoWritesSince = workflows.DateOutage(*earlier, workflows.Stored{Facts: f, Verdict: v})
+		v.NoWritesSince = workflows.DateOutage(*earlier, planning.Stored{Facts: f, Verdict: v})
 	}
 	if v.Quorum.Holds {
 		p.outage.Store(nil)
 	} else if !v.NoWritesSince.IsZero() {
-		p.outage.Store(&workflows.Stored{Facts: f, Verdict: v})
+		p.outage.Store(&planning.Stored{Facts: f, Verdict: v})
 	}
 	return v
 }
@@ -148,7 +150,7 @@ func (p *prober) diagnose(ctx context.Context) (etcdops.Facts, etcdops.Verdict, 
 // mayBeWipedSinceProbe reports whether the probe saw a WAL where the later search found only the database that a failed
 // start leaves in an empty data directory. Taken together, the two would pass for a corrupt database.
 func mayBeWipedSinceProbe(f etcdops.Facts) bool {
-	return f.Copies.LookedAt.After(f.CollectedAt) && slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
+	return f.Copies.LookedAt.After(f.CollectedAt) && slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
 		own, _ := f.Copies.Of(n.Node)
 		return n.HasLog() && own.Unreadable != nil && own.Unreadable.Cause == backupfile.CauseOtherBolt
 	})
@@ -173,7 +175,7 @@ func (p *prober) diagnoseOnce(ctx context.Context) (f etcdops.Facts, v etcdops.V
 // needsSearch reports whether a diagnosis has to know the copies of the data. Without quorum it always does: they have the
 // member list, and the operator's first question is which backups there are.
 func (p *prober) needsSearch(f etcdops.Facts, v etcdops.Verdict) bool {
-	isDown := !v.Quorum.Holds && slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Reachable })
+	isDown := !v.Quorum.Holds && slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Reachable })
 	return isDown || diagnosis.DataInDoubt(f, v) || p.collector.NeedsLocalSearch(f)
 }
 
@@ -245,15 +247,15 @@ func (p *prober) lookAhead(ctx context.Context) (etcdops.Facts, error) {
 }
 
 // configOf is what the cluster file says about etcd.
-func configOf(c inventory.Cluster) etcdops.Config {
-	var members map[string]etcdops.MemberURLs
+func configOf(c inventory.Cluster) nodeops.Config {
+	var members map[string]nodeops.MemberURLs
 	for node, m := range c.Members {
 		if members == nil {
-			members = map[string]etcdops.MemberURLs{}
+			members = map[string]nodeops.MemberURLs{}
 		}
-		members[node] = etcdops.MemberURLs(m)
+		members[node] = nodeops.MemberURLs(m)
 	}
-	return etcdops.Config{
+	return nodeops.Config{
 		Members: members,
 		Cluster: c.Name, Environment: c.Environment, Platform: c.Platform,
 		Unit: c.Etcd.Unit, EnvFile: c.Etcd.EnvFile, BinDir: c.Etcd.BinDir,

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/test/testkit"
@@ -34,7 +35,7 @@ func TestReportDoesNotRestOnAProbeThatWasCutOff(t *testing.T) {
 	s := New(c, Options{Dirs: StateDir(t.TempDir()), Words: english})
 	defer s.Close()
 	for probeErr, isKept := range map[string]bool{"": true, "connection lost": false} {
-		last := etcdops.Facts{CollectedAt: time.Now().Add(-time.Second), Nodes: []etcdops.NodeFacts{{Node: "a", Reachable: true, Error: probeErr}}}
+		last := etcdops.Facts{CollectedAt: time.Now().Add(-time.Second), Nodes: []nodeops.NodeFacts{{Node: "a", Reachable: true, Error: probeErr}}}
 		after := s.lookAfterRun(t.Context(), engine.Plan{}, func(context.Context) (etcdops.Facts, etcdops.Verdict, error) {
 			return last, etcdops.Verdict{}, nil
 		})

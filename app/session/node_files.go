@@ -13,16 +13,17 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/download"
 )
 
 // Host is a node that a snapshot can be copied to.
-func (s *Session) Host(ctx context.Context, node string) (etcdops.Host, error) {
+func (s *Session) Host(ctx context.Context, node string) (nodeops.Host, error) {
 	facts, err := s.LastFacts(ctx)
 	if err != nil {
-		return etcdops.Host{}, err
+		return nodeops.Host{}, err
 	}
 	h, err := facts.Host(node)
 	if err != nil {
@@ -67,7 +68,7 @@ func (s *Session) CopyFile(ctx context.Context, name string, to io.Writer, limit
 }
 
 // putTarget returns the path on a node that Put writes a file to.
-func putTarget(h etcdops.Host, file, path string) string {
+func putTarget(h nodeops.Host, file, path string) string {
 	if path != "" {
 		return path
 	}
@@ -77,7 +78,7 @@ func putTarget(h etcdops.Host, file, path string) string {
 // nodeFiles moves snapshots and archives between this machine and one node.
 type nodeFiles struct {
 	conns etcdops.Conns
-	host  etcdops.Host
+	host  nodeops.Host
 }
 
 func (n nodeFiles) upload(ctx context.Context, x etcddb.Inspection, path string) error {
@@ -106,7 +107,7 @@ func (n nodeFiles) checkUpload(ctx context.Context, path string, size int64) err
 	if err != nil {
 		return err
 	}
-	stats, err := etcdops.ParseStat(out)
+	stats, err := nodeops.ParseStat(out)
 	switch file := stats[path]; {
 	case err != nil:
 		return fmt.Errorf("%s: %w", doing, err)
@@ -149,11 +150,11 @@ func (n nodeFiles) saveArchive(ctx context.Context, path string) (m MasterFiles,
 		return m, err
 	}
 	err = SaveFile(path, "the files of "+node.Node, func(part *os.File) error {
-		result, err := download.Copy(ctx, conn, download.Request{Node: node.Node, Command: n.host.Archive(), Limit: etcdops.MaxArchive, TooLarge: errTooMuch}, part)
+		result, err := download.Copy(ctx, conn, download.Request{Node: node.Node, Command: n.host.Archive(), Limit: nodeops.MaxArchive, TooLarge: errTooMuch}, part)
 		if errors.Is(err, errTooMuch) || result.Truncated {
 			return msg.Error{Msg: msg.M("full.too-much")}
 		}
-		m.Archived = etcdops.ParseArchived(result.Stderr)
+		m.Archived = nodeops.ParseArchived(result.Stderr)
 		if err == nil {
 			m.SizeBytes, err = part.Seek(0, io.SeekCurrent)
 		}

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -20,10 +20,10 @@ const (
 )
 
 // hostOn is a node as it was seen last, with its connection.
-func (d *Desk) hostOn(ctx context.Context, node string) (etcdops.Host, remote.Conn, error) {
+func (d *Desk) hostOn(ctx context.Context, node string) (nodeops.Host, remote.Conn, error) {
 	f, err := d.LastFacts(ctx)
 	if err != nil {
-		return etcdops.Host{}, nil, err
+		return nodeops.Host{}, nil, err
 	}
 	h, err := f.Host(node)
 	if err != nil {

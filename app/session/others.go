@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/remote/ssh"
@@ -131,11 +132,11 @@ func OthersOf(c inventory.Cluster, r Rest) backend.Others {
 func resolved(ctx context.Context, f etcdops.Facts) map[string][]string {
 	ctx, cancel := context.WithTimeout(ctx, ResolveTime)
 	defer cancel()
-	silent := slices.DeleteFunc(slices.Clone(f.Nodes), func(n etcdops.NodeFacts) bool {
+	silent := slices.DeleteFunc(slices.Clone(f.Nodes), func(n nodeops.NodeFacts) bool {
 		return n.Reachable || net.ParseIP(n.Address) != nil
 	})
 	found := make([][]string, len(silent))
-	remote.Each(silent, func(i int, n etcdops.NodeFacts) error {
+	remote.Each(silent, func(i int, n nodeops.NodeFacts) error {
 		var err error
 		found[i], err = net.DefaultResolver.LookupHost(ctx, n.Address)
 		return err // an alias of ssh_config, most likely

@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/agent/protocol"
 	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
@@ -21,7 +22,7 @@ import (
 )
 
 // OnNode runs novatui itself on a node.
-func (s *Session) OnNode(ctx context.Context, h etcdops.Host, do etcdops.OnNode) ([]byte, error) {
+func (s *Session) OnNode(ctx context.Context, h nodeops.Host, do nodeops.OnNode) ([]byte, error) {
 	return s.agent.run(ctx, h, do)
 }
 
@@ -39,7 +40,7 @@ func (s *Session) Practised(ctx context.Context) (string, error) {
 	ids := slices.Sorted(maps.Keys(groupByRun(s.cluster.Nodes, found))) // they begin with a time
 	last := -1
 	for i, id := range ids {
-		if isOf(id, etcdops.ProcedurePractice) {
+		if isOf(id, nodeops.ProcedurePractice) {
 			last = i
 		}
 	}
@@ -47,7 +48,7 @@ func (s *Session) Practised(ctx context.Context) (string, error) {
 		return "", nil
 	}
 	for i, id := range ids[last:] { // with what has taken it back, if anything has
-		if i > 0 && !isOf(id, etcdops.ProcedureRollback) {
+		if i > 0 && !isOf(id, nodeops.ProcedureRollback) {
 			continue
 		}
 		if err := s.adoptRun(ctx, s.LookElsewhere(ctx, s.cluster.Nodes, id), id, true); err != nil {
@@ -60,8 +61,8 @@ func (s *Session) Practised(ctx context.Context) (string, error) {
 // CheckProgramRuns returns an error unless the agent starts on every node.
 func (s *Session) CheckProgramRuns(ctx context.Context, f etcdops.Facts) error {
 	ready := protocol.Encode(&protocol.Ready{}, protocol.Options{Version: protocol.Version})
-	errs := remote.Each(f.Nodes, func(_ int, n etcdops.NodeFacts) error {
-		_, err := s.OnNode(ctx, etcdops.Host{Config: f.Config, Facts: n}, etcdops.OnNode{Args: ready})
+	errs := remote.Each(f.Nodes, func(_ int, n nodeops.NodeFacts) error {
+		_, err := s.OnNode(ctx, nodeops.Host{Config: f.Config, Facts: n}, nodeops.OnNode{Args: ready})
 		return err
 	})
 	for i, err := range errs {
@@ -101,7 +102,7 @@ func (s *Session) DiffSince(ctx context.Context, f etcdops.Facts, tag string) (i
 	if len(f.Nodes) == 0 {
 		return 0, objects.Difference{}, msg.Error{Msg: msg.M("copies.silent")}
 	}
-	h := etcdops.Host{Config: f.Config, Facts: f.Nodes[0]}
+	h := nodeops.Host{Config: f.Config, Facts: f.Nodes[0]}
 	was, err := s.Source(ctx, nodepath.Join(h.Facts.Node, path.Join(h.RunDir(tag), "snapshot.db")))
 	if err != nil {
 		return 0, objects.Difference{}, err

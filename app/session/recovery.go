@@ -15,16 +15,18 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // DataRequest asks for a plan whose new data, if it has any, is the newest that the cluster's files allow.
 type DataRequest struct {
 	// Request names the source, which a rescue does not need. Confirm adds to its overrides.
-	Request workflows.Request
+	Request planning.Request
 	Facts   etcdops.Facts
 	// Recovery is the operator's flag. With a replay, the source is never used as it is. A rescue uses none.
 	Recovery etcdops.Recovery
@@ -40,12 +42,12 @@ type DataRequest struct {
 	Confirm func(plain engine.Plan, blocked []engine.Finding) error
 	// Progress is called while a snapshot is made, Began before that, and Ended after it. Each may be nil.
 	Progress func(done, total uint64)
-	Began    func(source etcdops.Snapshot)
+	Began    func(source nodeops.Snapshot)
 	Ended    func(notes []msg.Msg, err error)
 }
 
 // PlanBuilder plans with a request's source as it is.
-type PlanBuilder func(context.Context, workflows.Request) (engine.Plan, error)
+type PlanBuilder func(context.Context, planning.Request) (engine.Plan, error)
 
 // Planned is the result of PlanData.
 type Planned struct {
@@ -53,7 +55,7 @@ type Planned struct {
 	// Path is the snapshot that was made for the plan, or "". Beside an error it has been discarded.
 	Path string
 	// request plans with that snapshot again, and facts are what it was made from.
-	request workflows.Request
+	request planning.Request
 	facts   etcdops.Facts
 	isLater bool
 }
@@ -144,7 +146,7 @@ func (p dataPlanner) recoverFrom(ctx context.Context, sources workflows.Sources,
 // archives of the nodes.
 func (p dataPlanner) listSources(ctx context.Context) workflows.Sources {
 	sources := workflows.ListSources(p.opened)
-	if p.opened.Request.Procedure != etcdops.ProcedureRebuild || sources.Named.Path == "" {
+	if p.opened.Request.Procedure != nodeops.ProcedureRebuild || sources.Named.Path == "" {
 		return sources
 	}
 	sources.MayContinue = walarchive.MayContinue(sources.Named)
@@ -193,7 +195,7 @@ func (p dataPlanner) planNewest(ctx context.Context, sources workflows.Sources) 
 	var found rollforward.Newest
 	result, err := p.makeSnapshot(ctx, func(ctx context.Context, job rollforward.Request) (_ rollforward.Result, err error) {
 		found, err = rollforward.FindNewest(ctx, job, sources)
-		switch isSalvage := p.opened.Request.Procedure == etcdops.ProcedureSalvage; {
+		switch isSalvage := p.opened.Request.Procedure == nodeops.ProcedureSalvage; {
 		case err != nil:
 		case found.Path == "" && p.r.Recovery != "":
 			return found.Result, found.Refusal

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/workflows"
@@ -38,9 +39,9 @@ type loggedRun struct {
 
 // changesHistory reports whether the ID of a run names a procedure that begins or abandons a history.
 func changesHistory(id string) bool {
-	return slices.ContainsFunc([]etcdops.Procedure{
-		etcdops.ProcedureRestore, etcdops.ProcedureSalvage, etcdops.ProcedureRebuild, etcdops.ProcedurePractice, etcdops.ProcedureRollback,
-	}, func(p etcdops.Procedure) bool { return isOf(id, p) })
+	return slices.ContainsFunc([]nodeops.Procedure{
+		nodeops.ProcedureRestore, nodeops.ProcedureSalvage, nodeops.ProcedureRebuild, nodeops.ProcedurePractice, nodeops.ProcedureRollback,
+	}, func(p nodeops.Procedure) bool { return isOf(id, p) })
 }
 
 // list returns the records, the oldest first. A run that cannot be read is left out, like another tool's restore.
@@ -153,7 +154,7 @@ func logRun(plan engine.Plan, opened workflows.Opened, state engine.State) logge
 // wasRunOn is less strict than checkOurs, because a record stays true when nodes are replaced.
 func wasRunOn(c inventory.Cluster, plan workflows.Opened) bool {
 	nodes := plan.Before.Facts.Nodes
-	return plan.Cluster == c.Name && (c.Environment != "lab" || !isLabReplaced(nodes)) && slices.ContainsFunc(nodes, func(n etcdops.NodeFacts) bool {
+	return plan.Cluster == c.Name && (c.Environment != "lab" || !isLabReplaced(nodes)) && slices.ContainsFunc(nodes, func(n nodeops.NodeFacts) bool {
 		return slices.ContainsFunc(c.Nodes, func(m remote.Node) bool { return m.Name == n.Node && m.Root == n.Root })
 	})
 }

@@ -11,11 +11,13 @@ import (
 	"github.com/novatui/novatui/app/recovery/rollforward"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/engine/onnodes"
+	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/report"
 )
 
@@ -29,7 +31,7 @@ func (s *Session) Begin(ctx context.Context, plan engine.Plan, approval engine.A
 }
 
 // Build plans a procedure on facts; see workflows.Build. It deletes the intermediate file of a plan that is finally blocked.
-func (s *Session) Build(ctx context.Context, f etcdops.Facts, v etcdops.Verdict, r workflows.Request) (engine.Plan, error) {
+func (s *Session) Build(ctx context.Context, f etcdops.Facts, v etcdops.Verdict, r planning.Request) (engine.Plan, error) {
 	if err := s.Dirs.claimSource(r); err != nil {
 		return engine.Plan{}, err
 	}
@@ -210,7 +212,7 @@ func (s *Session) lookAfterRun(ctx context.Context, plan engine.Plan, look func(
 	defer cancel()
 	facts, verdict, err := look(ctx)
 	// A probe that a reboot has cut off lacks the files that the run has left on its node.
-	if err == nil && slices.ContainsFunc(facts.Nodes, func(n etcdops.NodeFacts) bool { return n.Reachable && n.Error != "" }) {
+	if err == nil && slices.ContainsFunc(facts.Nodes, func(n nodeops.NodeFacts) bool { return n.Reachable && n.Error != "" }) {
 		if f, v, againErr := s.Diagnose(ctx); againErr == nil {
 			facts, verdict = f, v
 		}
@@ -248,7 +250,7 @@ func (s *Session) awaitControlPlane(ctx context.Context, plan engine.Plan, last 
 	return last
 }
 
-func runsControlPlane(n etcdops.NodeFacts) bool {
+func runsControlPlane(n nodeops.NodeFacts) bool {
 	return n.APIServer != "" || n.Platform.Traits().Pods
 }
 

@@ -8,10 +8,11 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // TestASilentHostIsWaitedForOnce: the look that follows the first screen does not wait
@@ -39,8 +40,8 @@ func TestARunKnowsWhoIsSilent(t *testing.T) {
 	c := inventory.Cluster{Name: "nova-test", Nodes: []remote.Node{{Name: "a", Address: "127.0.0.1", Port: 1}}}
 	s := New(c, Options{Words: english})
 	defer s.Close()
-	facts := etcdops.Facts{Nodes: []etcdops.NodeFacts{{Node: "a", ErrorKind: remote.FailureSilent}}}
-	basis, err := json.Marshal(workflows.Stored{Facts: facts})
+	facts := etcdops.Facts{Nodes: []nodeops.NodeFacts{{Node: "a", ErrorKind: remote.FailureSilent}}}
+	basis, err := json.Marshal(planning.Stored{Facts: facts})
 	if err != nil {
 		t.Fatal(err)
 	}

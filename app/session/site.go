@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/ssh"
 	"github.com/novatui/novatui/workflows"
@@ -47,7 +48,7 @@ func (s site) Status(ctx context.Context, prev etcdops.Facts) (etcdops.Facts, er
 }
 
 // Readyz asks a node's API server alone.
-func (s site) Readyz(ctx context.Context, node string) etcdops.ReadyzFacts {
+func (s site) Readyz(ctx context.Context, node string) nodeops.ReadyzFacts {
 	return s.collector.Readyz(ctx, node)
 }
 
@@ -67,21 +68,21 @@ func (s site) CompareCopy(ctx context.Context, f etcdops.Facts, node, path strin
 // Inspect looks into a snapshot file on a node. A file that cannot be read is
 // told in the answer, so that the guard snapshot-sound can say what is wrong;
 // the error is for a node that cannot be asked.
-func (s site) Inspect(ctx context.Context, f etcdops.Facts, node, path string, known []etcdops.Snapshot) (etcdops.Snapshot, error) {
+func (s site) Inspect(ctx context.Context, f etcdops.Facts, node, path string, known []nodeops.Snapshot) (nodeops.Snapshot, error) {
 	if node == etcdops.LocalNode {
 		return s.collector.InspectLocalSnapshot(ctx, path)
 	}
 	h, err := f.Host(node)
 	if err != nil {
-		return etcdops.Snapshot{}, fmt.Errorf("%w: %w", workflows.ErrRequest, err)
+		return nodeops.Snapshot{}, fmt.Errorf("%w: %w", workflows.ErrRequest, err)
 	}
 	conn, err := s.Conn(ctx, node)
 	if err != nil {
-		return etcdops.Snapshot{Node: node, Path: path}, err
+		return nodeops.Snapshot{Node: node, Path: path}, err
 	}
 	path, pair, err := h.FindPair(ctx, conn, path)
 	if err != nil {
-		return etcdops.Snapshot{Node: node, Path: path}, err
+		return nodeops.Snapshot{Node: node, Path: path}, err
 	}
 	// An earlier result has the checksums, but not all of the content that guards need.
 	if f.Copies.IsUnread(node, path) && len(known) > 0 && known[0].Node == node {
@@ -107,20 +108,20 @@ func (s site) Inspect(ctx context.Context, f etcdops.Facts, node, path string, k
 
 // seenBefore finds the file among what was looked into before, by its sha256.
 // Whatever keeps it from being compared, the look itself will tell.
-func seenBefore(ctx context.Context, h etcdops.Host, conn remote.Conn, path string, known []etcdops.Snapshot) (etcdops.Snapshot, bool) {
+func seenBefore(ctx context.Context, h nodeops.Host, conn remote.Conn, path string, known []nodeops.Snapshot) (nodeops.Snapshot, bool) {
 	if len(known) == 0 {
-		return etcdops.Snapshot{}, false
+		return nodeops.Snapshot{}, false
 	}
 	sum, err := h.SumFile(ctx, conn, path)
 	if err != nil {
-		return etcdops.Snapshot{}, false
+		return nodeops.Snapshot{}, false
 	}
-	i := slices.IndexFunc(known, func(k etcdops.Snapshot) bool {
+	i := slices.IndexFunc(known, func(k nodeops.Snapshot) bool {
 		return k.SHA256 == sum.SHA256 && k.SizeBytes == sum.SizeBytes && k.Error == "" &&
-			(k.Packing != etcddb.Plain || k.Archive == etcdops.IsArchive(path))
+			(k.Packing != etcddb.Plain || k.Archive == nodeops.IsArchive(path))
 	})
 	if i < 0 {
-		return etcdops.Snapshot{}, false
+		return nodeops.Snapshot{}, false
 	}
 	return known[i], true
 }
@@ -135,7 +136,7 @@ func (s site) Kubernetes(ctx context.Context, node string, revision int64) (etcd
 }
 
 // OwnProgram has the agent, for nodes that have no tool for a snapshot.
-func (s site) OwnProgram() etcdops.OwnProgram { return newAgents(s.SSH.Warn) }
+func (s site) OwnProgram() nodeops.OwnProgram { return newAgents(s.SSH.Warn) }
 
 // Equip says of every node whether novatui's own program can be used there.
 func (s site) Equip(ctx context.Context, f etcdops.Facts) etcdops.Facts {
@@ -156,7 +157,7 @@ func (s site) ExportEdits(ctx context.Context, f etcdops.Facts, node string) (et
 	return s.collector.ExportEdits(ctx, f, node)
 }
 
-func (s site) findNodeFacts(ctx context.Context, node, doing string) (etcdops.NodeFacts, error) {
+func (s site) findNodeFacts(ctx context.Context, node, doing string) (nodeops.NodeFacts, error) {
 	f, err := s.LastFacts(ctx)
 	n, found := f.NodeByName(node)
 	if err == nil && !found {

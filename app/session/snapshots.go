@@ -16,6 +16,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/scratch"
 	"github.com/novatui/novatui/remote"
 )
@@ -119,7 +120,7 @@ type MasterFiles struct {
 	Node      string
 	Path      string // on this machine; empty where none was written
 	SizeBytes int64
-	etcdops.Archived
+	nodeops.Archived
 	Err error // why none was written
 }
 
@@ -132,8 +133,8 @@ func (s *Session) SaveMasters(ctx context.Context, snapshot string) ([]MasterFil
 	}
 	snapshot = nameSnapshot(s.cluster.Name, snapshot)
 	all := make([]MasterFiles, len(facts.Nodes))
-	for i, err := range remote.Each(facts.Nodes, func(i int, n etcdops.NodeFacts) (err error) {
-		all[i], err = nodeFiles{s.conns, etcdops.Host{Config: facts.Config, Facts: n}}.saveArchive(ctx, fullbackup.NameArchive(snapshot, FileName(n.Node)))
+	for i, err := range remote.Each(facts.Nodes, func(i int, n nodeops.NodeFacts) (err error) {
+		all[i], err = nodeFiles{s.conns, nodeops.Host{Config: facts.Config, Facts: n}}.saveArchive(ctx, fullbackup.NameArchive(snapshot, FileName(n.Node)))
 		return err
 	}) {
 		all[i].Node, all[i].Err = facts.Nodes[i].Node, err

@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 )
@@ -162,18 +163,18 @@ func ListKeys(ctx context.Context, from Source) (etcddb.KeyList, error) {
 }
 
 // PairOf finds what OpenShift has saved with a snapshot. It is zero for a copy that lies on none of its masters.
-func PairOf(ctx context.Context, from Source) (etcdops.Pair, error) {
+func PairOf(ctx context.Context, from Source) (nodeops.Pair, error) {
 	c, onNode := from.(copied)
 	if !onNode {
-		return etcdops.Pair{}, nil
+		return nodeops.Pair{}, nil
 	}
 	h, err := c.facts.Host(c.of.Node)
 	if err != nil {
-		return etcdops.Pair{}, fmt.Errorf("looking beside %s: %w", c.of.Path, err)
+		return nodeops.Pair{}, fmt.Errorf("looking beside %s: %w", c.of.Path, err)
 	}
 	conn, err := c.agent.conns.Conn(ctx, c.of.Node)
 	if err != nil {
-		return etcdops.Pair{}, err
+		return nodeops.Pair{}, err
 	}
 	_, pair, err := h.FindPair(ctx, conn, c.of.Path)
 	return pair, err

@@ -5,14 +5,15 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // listStops returns the stops of the restores and rollbacks that are known, if the facts have a stopped member that no
 // run holds down. It asks no node: the runs of other machines are among them once the copies were searched for.
 func (l *restoreLog) listStops(f etcdops.Facts) (stops []etcdops.RunStop) {
-	if !slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Service.State == etcdops.ServiceStopped && !n.Service.Held }) {
+	if !slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Service.State == nodeops.ServiceStopped && !n.Service.Held }) {
 		return nil
 	}
 	l.mu.Lock()
@@ -28,7 +29,7 @@ func (l *restoreLog) listStops(f etcdops.Facts) (stops []etcdops.RunStop) {
 func findStops(plan engine.Plan, state engine.State) (stops []etcdops.RunStop) {
 	for _, stage := range plan.Stages {
 		for _, step := range stage.Steps {
-			if kind, node := workflows.About(step.ID); kind == workflows.StepStop && state.Step(step.ID).Status == engine.StatusDone {
+			if kind, node := planning.About(step.ID); kind == planning.StepStop && state.Step(step.ID).Status == engine.StatusDone {
 				stop := state.Step(step.ID)
 				stops = append(stops, etcdops.RunStop{Run: state.Run, Node: node, Started: stop.Started, Ended: stop.Ended, MovedData: hasMovedData(state, node)})
 			}
@@ -40,7 +41,7 @@ func findStops(plan engine.Plan, state engine.State) (stops []etcdops.RunStop) {
 // hasMovedData reports whether a run has begun to move the data of a node.
 func hasMovedData(state engine.State, node string) bool {
 	for id, step := range state.Steps {
-		if kind, on := workflows.About(id); on == node && kind.MovesData() && step.Runs > 0 {
+		if kind, on := planning.About(id); on == node && kind.MovesData() && step.Runs > 0 {
 			return true
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -27,15 +28,15 @@ func TestOnlyACompletedStopStepIsAStop(t *testing.T) {
 func TestStopsAreReadOnlyForAStoppedMemberThatNoRunHolds(t *testing.T) {
 	t.Parallel()
 	runs := restoreLog{session: openStoredRuns(t, "0df1983a").Session}
-	list := func(service etcdops.ServiceFacts) []etcdops.RunStop {
-		return runs.listStops(etcdops.Facts{Nodes: []etcdops.NodeFacts{{Service: service}}})
+	list := func(service nodeops.ServiceFacts) []etcdops.RunStop {
+		return runs.listStops(etcdops.Facts{Nodes: []nodeops.NodeFacts{{Service: service}}})
 	}
-	for _, service := range []etcdops.ServiceFacts{{State: etcdops.ServiceRunning}, {State: etcdops.ServiceStopped, Held: true}} {
+	for _, service := range []nodeops.ServiceFacts{{State: nodeops.ServiceRunning}, {State: nodeops.ServiceStopped, Held: true}} {
 		if stops := list(service); stops != nil || runs.read != nil {
 			t.Errorf("%+v has the runs read: %+v", service, stops)
 		}
 	}
-	stops := list(etcdops.ServiceFacts{State: etcdops.ServiceStopped})
+	stops := list(nodeops.ServiceFacts{State: nodeops.ServiceStopped})
 	if len(stops) == 0 || slices.ContainsFunc(stops, func(s etcdops.RunStop) bool { return !changesHistory(s.Run) || s.Ended.IsZero() }) {
 		t.Errorf("the stored restores have the stops %+v", stops)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/engine/onnodes"
@@ -17,7 +18,7 @@ import (
 // CloseSuperseded closes the unfinished runs that have nothing left to do, here and on the nodes, and returns their IDs.
 // fix is the plan of a run that has succeeded just before the facts were collected, or zero.
 func (s *Session) CloseSuperseded(ctx context.Context, f etcdops.Facts, v etcdops.Verdict, fix workflows.Opened) (closed []string, err error) {
-	hasOtherRuns := slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
+	hasOtherRuns := slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
 		return slices.ContainsFunc(n.Runs, func(dir string) bool { return path.Base(dir) != fix.Tag })
 	})
 	if !hasOtherRuns && len(s.Resumable()) == 0 {
@@ -51,7 +52,7 @@ func (s *Session) closeRun(ctx context.Context, h Elsewhere, run engine.RunInfo,
 
 // findEndedHolders returns the runs that keep etcd stopped on a node, although nobody can resume them.
 func (s *Session) findEndedHolders(ctx context.Context, f etcdops.Facts, v etcdops.Verdict) (ended []string) {
-	if !slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Service.HeldBy != "" }) {
+	if !slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Service.HeldBy != "" }) {
 		return nil
 	}
 	h := s.LookElsewhere(ctx, s.replicas().listReachable(f), "")

@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // DataOrigin is what a saved snapshot was taken from.
@@ -78,7 +79,7 @@ type snapshotSaver func(node string, write func(io.Writer) error) (etcddb.Inspec
 // saveWithoutQuorum takes the snapshot of the newest member if that responds, unless the members' files go further.
 func (s *Session) saveWithoutQuorum(ctx context.Context, facts etcdops.Facts, save snapshotSaver) (saved SavedData, err error) {
 	survivors := facts.ListSurvivors()
-	responding := slices.DeleteFunc(slices.Clone(survivors), func(n etcdops.NodeFacts) bool { return !n.Endpoint.Answers })
+	responding := slices.DeleteFunc(slices.Clone(survivors), func(n nodeops.NodeFacts) bool { return !n.Endpoint.Answers })
 	if len(survivors) > 0 && survivors[0].Endpoint.Answers && !facts.HasLogBeyond(survivors[0]) {
 		if saved, err = s.saveFirstMember(ctx, facts, responding, save); err == nil || ctx.Err() != nil {
 			return saved, err
@@ -102,7 +103,7 @@ func (s *Session) saveWithoutQuorum(ctx context.Context, facts etcdops.Facts, sa
 }
 
 // saveFirstMember saves the first intact snapshot that one of some responding members gives, or returns the first error.
-func (s *Session) saveFirstMember(ctx context.Context, facts etcdops.Facts, members []etcdops.NodeFacts, save snapshotSaver) (saved SavedData, first error) {
+func (s *Session) saveFirstMember(ctx context.Context, facts etcdops.Facts, members []nodeops.NodeFacts, save snapshotSaver) (saved SavedData, first error) {
 	for _, n := range members {
 		x, err := save(n.Node, func(to io.Writer) error { return s.collector.SaveMember(ctx, facts, n, to) })
 		if err == nil || ctx.Err() != nil {

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/app/backup/walarchive"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -31,11 +32,11 @@ func (f followed) CollectFacts(ctx context.Context) (etcdops.Facts, error) {
 	connecting, cancel := context.WithTimeout(ctx, reconnectTimeout)
 	defer cancel()
 	// The collection then does not wait again for a node that did not respond, and reports it.
-	remote.Each(known.Nodes, func(_ int, n etcdops.NodeFacts) error { return f.connect(connecting, n.Node, func(string) {}) })
+	remote.Each(known.Nodes, func(_ int, n nodeops.NodeFacts) error { return f.connect(connecting, n.Node, func(string) {}) })
 	return f.prober.collectWith(ctx, f.prober.collector.CollectEtcd)
 }
 
-func (f followed) PollEndpoint(ctx context.Context, n etcdops.NodeFacts) etcdops.EndpointFacts {
+func (f followed) PollEndpoint(ctx context.Context, n nodeops.NodeFacts) nodeops.EndpointFacts {
 	return f.prober.collector.PollEndpoint(ctx, n)
 }
 

@@ -7,10 +7,11 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/backupfile"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func TestWipeBetweenProbeAndSearchIsNoticed(t *testing.T) {
-	f := etcdops.Facts{CollectedAt: time.Now(), Nodes: []etcdops.NodeFacts{{Node: "master-2"}}}
+	f := etcdops.Facts{CollectedAt: time.Now(), Nodes: []nodeops.NodeFacts{{Node: "master-2"}}}
 	f.Copies.LookedAt = f.CollectedAt.Add(time.Second)
 	f.Copies.List = []etcdops.Copy{{Copy: etcddb.Copy{
 		Node: "master-2", Kind: etcddb.Data, Condition: etcddb.Damaged, Unreadable: &backupfile.UnreadableError{Cause: backupfile.CauseOtherBolt},

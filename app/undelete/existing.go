@@ -9,7 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 )
 
 // MarkExisting divides the objects of a namespace's plan into those that the cluster has now, and the deleted ones.
@@ -41,8 +41,8 @@ func (p *Plan) divideObjects(now etcddb.Selected) {
 }
 
 // findAbsent returns the deleted objects that do not exist again.
-func findAbsent(deleted, now etcddb.Selected) map[objects.Object]bool {
-	absent, current := map[objects.Object]bool{}, newStore(now)
+func findAbsent(deleted, now etcddb.Selected) map[kubeobject.Object]bool {
+	absent, current := map[kubeobject.Object]bool{}, newStore(now)
 	for id := range newStore(deleted) {
 		if _, exists := current[id]; !exists {
 			absent[id] = true
@@ -53,9 +53,9 @@ func findAbsent(deleted, now etcddb.Selected) map[objects.Object]bool {
 
 // recordDeletions notes which objects were deleted before the namespace, and so perhaps on purpose.
 func (p *Plan) recordDeletions(registry, namespace string, d etcdops.Deletions) {
-	deletedAt := map[objects.Object]int64{}
+	deletedAt := map[kubeobject.Object]int64{}
 	for key, revision := range d.Revisions {
-		if id, ok := objects.Of(registry, key); ok {
+		if id, ok := kubeobject.Of(registry, key); ok {
 			deletedAt[id] = revision
 		}
 	}
@@ -75,7 +75,7 @@ func (p *Plan) recordDeletions(registry, namespace string, d etcdops.Deletions) 
 	if created := d.Created[key]; began == 0 || began < created && created < last { // The last deletion was not the namespace's.
 		began = findLastBurst(revisions)
 	}
-	p.deletedEarlier = map[objects.Object]bool{}
+	p.deletedEarlier = map[kubeobject.Object]bool{}
 	for id, revision := range deletedAt {
 		p.deletedEarlier[id] = revision < began
 	}
@@ -95,7 +95,7 @@ func findLastBurst(revisions []int64) int64 {
 }
 
 // divideDeleted returns the objects of the last deletion, and those that were deleted before it.
-func (p Plan) divideDeleted() (last, earlier []objects.Object) {
+func (p Plan) divideDeleted() (last, earlier []kubeobject.Object) {
 	for _, id := range p.Deleted {
 		if p.deletedEarlier[id] {
 			earlier = append(earlier, id)

@@ -11,10 +11,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 )
 
-func (b *builder) warn(id objects.Object, text msg.Msg, command string) {
+func (b *builder) warn(id kubeobject.Object, text msg.Msg, command string) {
 	b.plan.Warnings = append(b.plan.Warnings, Note{id, text, command})
 }
 
@@ -60,12 +61,12 @@ func convert[T core.Service | rbac.RoleBinding](o objects.Stored) T {
 func subjectNames(subjects []rbac.Subject) []string {
 	var names []string
 	for _, s := range subjects {
-		names = append(names, objects.Object{Kind: s.Kind, Namespace: s.Namespace, Name: s.Name}.String())
+		names = append(names, kubeobject.Object{Kind: s.Kind, Namespace: s.Namespace, Name: s.Name}.String())
 	}
 	return names
 }
 
-func (b *builder) describeService(id objects.Object, spec core.ServiceSpec) {
+func (b *builder) describeService(id kubeobject.Object, spec core.ServiceSpec) {
 	var kept []string
 	if spec.ClusterIP != "" && spec.ClusterIP != core.ClusterIPNone {
 		kept = append(kept, "clusterIP "+spec.ClusterIP)
@@ -84,7 +85,7 @@ func (b *builder) describeService(id objects.Object, spec core.ServiceSpec) {
 	if spec.Type == core.ServiceTypeLoadBalancer {
 		b.warn(id, msg.M("undelete.warn.load-balancer"), "")
 	}
-	endpoints := objects.Object{Kind: "Endpoints", Namespace: id.Namespace, Name: id.Name}
+	endpoints := kubeobject.Object{Kind: "Endpoints", Namespace: id.Namespace, Name: id.Name}
 	if _, present := b.store[endpoints]; present && (!b.IsNamespace() || !b.wants(endpoints)) && len(spec.Selector) == 0 {
 		b.warn(id, msg.M("undelete.warn.endpoints"), b.getCommand(endpoints))
 	}
@@ -104,7 +105,7 @@ func (b *builder) describeClaim(e entry) {
 	switch {
 	case name == "":
 	case b.isRetained(e.stored):
-		b.warn(e.id, msg.M("undelete.warn.retained", "volume", name), b.getCommand(objects.Object{Kind: "PersistentVolume", Name: name}))
+		b.warn(e.id, msg.M("undelete.warn.retained", "volume", name), b.getCommand(kubeobject.Object{Kind: "PersistentVolume", Name: name}))
 	default:
 		policy := volume.Text("spec", "persistentVolumeReclaimPolicy")
 		b.warn(e.id, msg.M("undelete.warn.reclaimed", "volume", name, "known", known && policy != "", "policy", policy), b.releaseCommand(e))
@@ -135,7 +136,7 @@ func (b *builder) warnOfDefinitions() {
 	for _, e := range b.restored {
 		if isCustom(e.id) && !slices.Contains(seen, e.id.Kind) {
 			seen = append(seen, e.id.Kind)
-			crd := objects.Object{Kind: "CustomResourceDefinition", Name: e.id.Kind}
+			crd := kubeobject.Object{Kind: "CustomResourceDefinition", Name: e.id.Kind}
 			b.warn(crd, msg.M("undelete.warn.crd"), b.getCommand(crd))
 		}
 	}
@@ -143,7 +144,7 @@ func (b *builder) warnOfDefinitions() {
 
 // warnOfClusterBindings names the cluster-wide rights of the namespace's ServiceAccounts.
 func (b *builder) warnOfClusterBindings() {
-	for _, id := range b.store.list(func(id objects.Object) bool { return id.Kind == "ClusterRoleBinding" }) {
+	for _, id := range b.store.list(func(id kubeobject.Object) bool { return id.Kind == "ClusterRoleBinding" }) {
 		o, _ := b.store.lookUp(id.Kind, "", id.Name)
 		binding := convert[rbac.RoleBinding](o)
 		ours := slices.DeleteFunc(binding.Subjects, func(s rbac.Subject) bool {

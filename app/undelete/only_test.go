@@ -10,14 +10,13 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/novatui/novatui/etcdops/data/kubeobject"
-	"github.com/novatui/novatui/etcdops/data/objects"
 )
 
 // TestOnlyTheChosenObjectsAreWritten reads the objects back from the YAML of random choices.
 func TestOnlyTheChosenObjectsAreWritten(t *testing.T) {
-	has, all := snapshot{}, []objects.Object{}
+	has, all := snapshot{}, []kubeobject.Object{}
 	add := func(resource, kind, namespace, name, metadata string) {
-		id := objects.Object{Kind: kind, Namespace: namespace, Name: name}
+		id := kubeobject.Object{Kind: kind, Namespace: namespace, Name: name}
 		has[resource+"/"+path(id)] = strings.Replace(object("v1", kind, name, metadata, ""), `"namespace":"mail"`, fmt.Sprintf(`"namespace":%q`, namespace), 1)
 		all = append(all, id)
 	}
@@ -31,8 +30,8 @@ func TestOnlyTheChosenObjectsAreWritten(t *testing.T) {
 	}
 	random := rand.New(rand.NewPCG(6, 6))
 	for range 200 {
-		chosen := slices.DeleteFunc(slices.Clone(all), func(objects.Object) bool { return random.IntN(2) == 0 })
-		var written []objects.Object
+		chosen := slices.DeleteFunc(slices.Clone(all), func(kubeobject.Object) bool { return random.IntN(2) == 0 })
+		var written []kubeobject.Object
 		for _, r := range (Request{}).SplitByNamespace(chosen) {
 			plan, err := has.build(r)
 			manifests := strings.Split(plan.YAML, "---\n")
@@ -47,11 +46,11 @@ func TestOnlyTheChosenObjectsAreWritten(t *testing.T) {
 				if err := yaml.Unmarshal([]byte(manifest), &o); err != nil {
 					t.Fatal(err)
 				}
-				written = append(written, objects.Object{Kind: o.Kind, Namespace: o.Metadata.Namespace, Name: o.Metadata.Name})
+				written = append(written, kubeobject.Object{Kind: o.Kind, Namespace: o.Metadata.Namespace, Name: o.Metadata.Name})
 			}
 		}
-		want := slices.DeleteFunc(slices.Clone(chosen), func(id objects.Object) bool {
-			return id.Kind == "Pod" && slices.Contains(chosen, objects.Object{Kind: "Namespace", Name: id.Namespace})
+		want := slices.DeleteFunc(slices.Clone(chosen), func(id kubeobject.Object) bool {
+			return id.Kind == "Pod" && slices.Contains(chosen, kubeobject.Object{Kind: "Namespace", Name: id.Namespace})
 		})
 		slices.SortFunc(want, kubeobject.Compare)
 		if slices.SortFunc(written, kubeobject.Compare); !slices.Equal(written, want) {

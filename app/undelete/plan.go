@@ -11,12 +11,13 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 )
 
 // Note is something that the user has to know about an object.
 type Note struct {
-	Object objects.Object
+	Object kubeobject.Object
 	Text   msg.Msg
 	// Command is what Text leads up to, if anything.
 	Command string
@@ -30,11 +31,11 @@ type Plan struct {
 	YAML      string
 	HasSecret bool
 	// Objects are those in YAML.
-	Objects []objects.Object
+	Objects []kubeobject.Object
 	// Deleted and Existing divide Objects by whether the cluster has them now. MarkExisting sets them.
-	Deleted, Existing []objects.Object
+	Deleted, Existing []kubeobject.Object
 	// Recreated are left out because controllers create them.
-	Recreated []objects.Object
+	Recreated []kubeobject.Object
 	// Skipped are left out because creating them would do harm.
 	Skipped []Note
 	// Changed differ in YAML from what was stored.
@@ -46,7 +47,7 @@ type Plan struct {
 	// Steps restore the objects, with YAML saved as FILE. Their Object is not set.
 	Steps []Note
 	// deletedEarlier says, for each deletion that etcd still remembers, whether it came before that of the namespace.
-	deletedEarlier map[objects.Object]bool
+	deletedEarlier map[kubeobject.Object]bool
 	// rank is that of the first object in YAML.
 	rank    int
 	kubectl kubectl
@@ -54,7 +55,7 @@ type Plan struct {
 
 // entry is an object that comes back.
 type entry struct {
-	id       objects.Object
+	id       kubeobject.Object
 	stored   objects.Stored
 	manifest string
 }
@@ -112,7 +113,7 @@ func reason(err error) msg.Msg {
 }
 
 // unreadable returns the error for the one object that was requested.
-func (b *builder) unreadable(id objects.Object, err error) error {
+func (b *builder) unreadable(id kubeobject.Object, err error) error {
 	var translated msg.Error
 	if !errors.As(err, &translated) {
 		return fmt.Errorf("reading %s: %w", id, err)
@@ -128,7 +129,7 @@ func (b *builder) unreadable(id objects.Object, err error) error {
 }
 
 // add decides whether an object comes back. One that was requested by name always does.
-func (b *builder) add(id objects.Object) error {
+func (b *builder) add(id kubeobject.Object) error {
 	if b.isUnchosen() && id.Generated() {
 		b.plan.Recreated = append(b.plan.Recreated, id)
 		return nil
@@ -155,7 +156,7 @@ func (b *builder) add(id objects.Object) error {
 
 // isRecreated reports whether a controller creates an object. For Endpoints the Service decides: Kubernetes writes them
 // only while it has a selector.
-func (b *builder) isRecreated(id objects.Object, o objects.Stored) bool {
+func (b *builder) isRecreated(id kubeobject.Object, o objects.Stored) bool {
 	if id.Kind != "Endpoints" {
 		return o.MadeAgain()
 	}
@@ -169,7 +170,7 @@ func (b *builder) isRecreated(id objects.Object, o objects.Stored) bool {
 
 // checkNamespace reports contents that were deleted before the source could record them.
 func (b *builder) checkNamespace() {
-	id := objects.Object{Kind: "Namespace", Name: b.Name}
+	id := kubeobject.Object{Kind: "Namespace", Name: b.Name}
 	if b.Live {
 		b.warn(id, msg.M("undelete.warn.live"), "")
 	}
@@ -188,8 +189,8 @@ func (b *builder) checkNamespace() {
 	// Conditions show that a controller manager has emptied the namespace. It had also created these two objects, so
 	// if one is absent, compaction has dropped part of the deletion.
 	conditions, _, _ := unstructured.NestedSlice(namespace.Object, "status", "conditions")
-	_, account := b.store[objects.Object{Kind: "ServiceAccount", Namespace: b.Name, Name: "default"}]
-	_, rootCA := b.store[objects.Object{Kind: "ConfigMap", Namespace: b.Name, Name: "kube-root-ca.crt"}]
+	_, account := b.store[kubeobject.Object{Kind: "ServiceAccount", Namespace: b.Name, Name: "default"}]
+	_, rootCA := b.store[kubeobject.Object{Kind: "ConfigMap", Namespace: b.Name, Name: "kube-root-ca.crt"}]
 	if len(conditions) > 0 && (!account || !rootCA) {
 		b.plan.Missing = append(b.plan.Missing, Note{id, msg.M("undelete.missing.compacted"), b.formatLastVersionCommand()})
 	}

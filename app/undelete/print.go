@@ -16,7 +16,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -55,7 +55,7 @@ func Load(ctx context.Context, keys *keyring.Keyring, from session.Source, r Req
 func decrypt(ctx context.Context, keys *keyring.Keyring, from session.Source, selected etcddb.Selected, requests ...Request) error {
 	needed := maps.Clone(selected.Values)
 	maps.DeleteFunc(needed, func(key string, _ []byte) bool {
-		id, ok := objects.Of(selected.Registry, key)
+		id, ok := kubeobject.Of(selected.Registry, key)
 		return !ok || !slices.ContainsFunc(requests, func(r Request) bool {
 			return r.IsNamespace() && r.wants(id) || id.Is(r.Kind) || id.Kind == "PersistentVolume"
 		})
@@ -149,7 +149,7 @@ const fewNames = 3
 // ListRecreated returns a line for each kind in Recreated, with its first names. Events are only counted.
 func (p Plan) ListRecreated() []string { return listByKind(p.Recreated, fewNames) }
 
-func listByKind(ids []objects.Object, mostNames int) []string {
+func listByKind(ids []kubeobject.Object, mostNames int) []string {
 	names := map[string][]string{}
 	for _, id := range ids {
 		names[id.Kind] = append(names[id.Kind], id.Name)
@@ -185,7 +185,7 @@ func (p Plan) ListSteps(path string) []Note {
 
 // Message returns the text of a note after the name of its object.
 func (n Note) Message() msg.Msg {
-	if n.Object == (objects.Object{}) {
+	if n.Object == (kubeobject.Object{}) {
 		return n.Text
 	}
 	return msg.M("undelete.note", "object", n.Object.String(), "text", n.Text)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/remote"
 )
@@ -29,7 +30,7 @@ type Request struct {
 	// Kind is as the user typed it.
 	Kind, Namespace, Name string
 	// Only, unless it is nil, limits a namespace to some objects. It need not have the Namespace itself.
-	Only map[objects.Object]bool
+	Only map[kubeobject.Object]bool
 	// DeletedOnly limits a live namespace to the objects that were deleted from it. Load sets Only to them.
 	DeletedOnly bool
 	// kubectl is set by Load and LoadEach.
@@ -44,34 +45,34 @@ type Error struct{ What, Hint msg.Msg }
 func (e *Error) Error() string { return msg.Error{Msg: e.What}.Error() }
 
 // IsNamespace reports whether the request is for a namespace with its contents.
-func (r Request) IsNamespace() bool { return objects.Object{Kind: "Namespace"}.Is(r.Kind) }
+func (r Request) IsNamespace() bool { return kubeobject.Object{Kind: "Namespace"}.Is(r.Kind) }
 
 // SplitByNamespace returns copies of a request for exactly some objects: one for each namespace, and for each
 // cluster-scoped object.
-func (r Request) SplitByNamespace(ids []objects.Object) (requests []Request) {
-	positions := map[objects.Object]int{}
+func (r Request) SplitByNamespace(ids []kubeobject.Object) (requests []Request) {
+	positions := map[kubeobject.Object]int{}
 	for _, id := range ids {
 		group := id
 		if id.Namespace != "" {
-			group = objects.Object{Kind: "Namespace", Name: id.Namespace}
+			group = kubeobject.Object{Kind: "Namespace", Name: id.Namespace}
 		}
 		if i, ok := positions[group]; ok {
 			requests[i].Kind, requests[i].Namespace, requests[i].Name = group.Kind, "", group.Name
 			requests[i].Only[id] = true
 			continue
 		}
-		r.Kind, r.Namespace, r.Name, r.Only = id.Kind, id.Namespace, id.Name, map[objects.Object]bool{id: true}
+		r.Kind, r.Namespace, r.Name, r.Only = id.Kind, id.Namespace, id.Name, map[kubeobject.Object]bool{id: true}
 		positions[group], requests = len(requests), append(requests, r)
 	}
 	return requests
 }
 
 // wants reports whether Only admits an object.
-func (r Request) wants(id objects.Object) bool { return r.Only == nil || r.Only[id] }
+func (r Request) wants(id kubeobject.Object) bool { return r.Only == nil || r.Only[id] }
 
 // createsNamespace reports whether the Namespace itself comes back, and its controllers with it.
 func (r Request) createsNamespace() bool {
-	return r.IsNamespace() && r.wants(objects.Object{Kind: "Namespace", Name: r.Name})
+	return r.IsNamespace() && r.wants(kubeobject.Object{Kind: "Namespace", Name: r.Name})
 }
 
 // isUnchosen reports whether the user has not picked the objects, so that those which must not come back are left out.
@@ -86,7 +87,7 @@ func (r Request) Selection() etcddb.Selection {
 			Suffixes: []string{"/namespaces/" + r.Name},
 			Contains: append(namespacePatterns(r.Name), volumes, "/clusterrolebindings/"),
 		}
-	case objects.Object{Kind: "PersistentVolumeClaim"}.Is(r.Kind):
+	case kubeobject.Object{Kind: "PersistentVolumeClaim"}.Is(r.Kind):
 		return etcddb.Selection{Suffixes: []string{"/" + r.Name}, Contains: []string{volumes}}
 	}
 	return etcddb.Selection{Suffixes: []string{"/" + r.Name}}
@@ -106,12 +107,12 @@ func namespacePatterns(name string) []string {
 }
 
 // store holds the selected values by their objects.
-type store map[objects.Object][]byte
+type store map[kubeobject.Object][]byte
 
 func newStore(selected etcddb.Selected) store {
 	s := store{}
 	for key, value := range selected.Values {
-		if id, ok := objects.Of(selected.Registry, key); ok {
+		if id, ok := kubeobject.Of(selected.Registry, key); ok {
 			s[id] = value
 		}
 	}
@@ -119,9 +120,9 @@ func newStore(selected etcddb.Selected) store {
 }
 
 // list returns the matching objects by kind, namespace and name.
-func (s store) list(match func(objects.Object) bool) []objects.Object {
-	ids := slices.DeleteFunc(slices.Collect(maps.Keys(s)), func(id objects.Object) bool { return !match(id) })
-	slices.SortFunc(ids, func(a, b objects.Object) int {
+func (s store) list(match func(kubeobject.Object) bool) []kubeobject.Object {
+	ids := slices.DeleteFunc(slices.Collect(maps.Keys(s)), func(id kubeobject.Object) bool { return !match(id) })
+	slices.SortFunc(ids, func(a, b kubeobject.Object) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
 	})
 	return ids
@@ -129,16 +130,16 @@ func (s store) list(match func(objects.Object) bool) []objects.Object {
 
 // lookUp returns an object that the decision about another depends on; ok is false if it is absent or unreadable.
 func (s store) lookUp(kind, namespace, name string) (o objects.Stored, ok bool) {
-	o, err := objects.Decode(s[objects.Object{Kind: kind, Namespace: namespace, Name: name}])
+	o, err := objects.Decode(s[kubeobject.Object{Kind: kind, Namespace: namespace, Name: name}])
 	return o, err == nil
 }
 
 // isCustom reports whether an object's kind is given as PLURAL.GROUP.
-func isCustom(id objects.Object) bool { return strings.Contains(id.Kind, ".") }
+func isCustom(id kubeobject.Object) bool { return strings.Contains(id.Kind, ".") }
 
 // find returns the requested objects, and those of other API groups that a built-in kind took precedence over.
-func (r Request) find(s store) (found, shadowed []objects.Object, err error) {
-	found = s.list(func(id objects.Object) bool {
+func (r Request) find(s store) (found, shadowed []kubeobject.Object, err error) {
+	found = s.list(func(id kubeobject.Object) bool {
 		if r.IsNamespace() {
 			return (id.Namespace == r.Name || id.Kind == "Namespace" && id.Name == r.Name) && r.wants(id)
 		}
@@ -165,10 +166,10 @@ func (r Request) find(s store) (found, shadowed []objects.Object, err error) {
 
 // notFound names the namespaces that have an object of that name, and where else to look.
 func (r Request) notFound(s store) error {
-	name := path(objects.Object{Namespace: r.Namespace, Name: r.Name})
+	name := path(kubeobject.Object{Namespace: r.Namespace, Name: r.Name})
 	hint := msg.M("copies.hint.no-object", "live", r.Live)
 	var elsewhere []string
-	for _, id := range s.list(func(id objects.Object) bool { return id.Name == r.Name && id.Namespace != "" && id.Is(r.Kind) }) {
+	for _, id := range s.list(func(id kubeobject.Object) bool { return id.Name == r.Name && id.Namespace != "" && id.Is(r.Kind) }) {
 		elsewhere = append(elsewhere, path(id))
 	}
 	if elsewhere = slices.Compact(elsewhere); len(elsewhere) > 0 && !r.IsNamespace() {
@@ -189,15 +190,15 @@ func (r Request) notFound(s store) error {
 
 // formatLastVersionCommand returns the command that prints the requested object as it was before its deletion.
 func (r Request) formatLastVersionCommand() string {
-	kind, name := strings.ToLower(r.Kind), path(objects.Object{Namespace: r.Namespace, Name: r.Name})
+	kind, name := strings.ToLower(r.Kind), path(kubeobject.Object{Namespace: r.Namespace, Name: r.Name})
 	return r.snapshotCommand("get", r.Source, kind, name, "--until", "before "+kind+" "+name+" was deleted")
 }
 
 // path returns [NAMESPACE/]NAME.
-func path(id objects.Object) string { return strings.TrimPrefix(id.Namespace+"/"+id.Name, "/") }
+func path(id kubeobject.Object) string { return strings.TrimPrefix(id.Namespace+"/"+id.Name, "/") }
 
 // getCommand returns the command that prints one object of the same source.
-func (r Request) getCommand(id objects.Object) string {
+func (r Request) getCommand(id kubeobject.Object) string {
 	args := []string{"get", r.Source, strings.ToLower(id.Kind), path(id)}
 	if r.Until > 0 {
 		args = append(args, "--until", strconv.FormatInt(r.Until, 10))

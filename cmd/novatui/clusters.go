@@ -16,6 +16,7 @@ import (
 	"github.com/novatui/novatui/app/session/trust"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/remote/ssh"
@@ -92,7 +93,7 @@ func (l *clusterList) Look(ctx context.Context, i int) backend.Glance {
 }
 
 // wantsLogin reports whether a node answers and let nobody in who could not be asked.
-func wantsLogin(n etcdops.NodeFacts) bool {
+func wantsLogin(n nodeops.NodeFacts) bool {
 	return n.ErrorKind == remote.FailureAuth || n.ErrorKind == remote.FailureHostKeyUnknown
 }
 

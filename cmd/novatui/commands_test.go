@@ -13,6 +13,8 @@ import (
 	"github.com/novatui/novatui/app/output"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 // TestTextsWithCommandsGoThroughTheLayout: terminal.text, what prints with it, and Console.T drop the marks, and their
@@ -34,10 +36,10 @@ func TestTextsWithCommandsGoThroughTheLayout(t *testing.T) {
 
 func TestCommandsOfADiagnosisCanBePasted(t *testing.T) {
 	pki := "/etc/kubernetes/pki/etcd/"
-	f := etcdops.Facts{Nodes: []etcdops.NodeFacts{{
-		Node: "kube1", Reachable: true, Platform: etcdops.PlatformKubeadm,
-		Endpoint: etcdops.EndpointFacts{Healthy: true},
-		Env: etcdops.EnvFacts{Values: map[string]string{
+	f := etcdops.Facts{Nodes: []nodeops.NodeFacts{{
+		Node: "kube1", Reachable: true, Platform: nodeops.PlatformKubeadm,
+		Endpoint: nodeops.EndpointFacts{Healthy: true},
+		Env: etcdconf.EnvFacts{Values: map[string]string{
 			"ETCD_LISTEN_CLIENT_URLS": "https://127.0.0.1:2379", "ETCD_ADVERTISE_CLIENT_URLS": "https://127.0.0.1:2379",
 			"ETCD_TRUSTED_CA_FILE": pki + "ca.crt", "ETCD_CERT_FILE": pki + "server.crt", "ETCD_KEY_FILE": pki + "server.key",
 		}},

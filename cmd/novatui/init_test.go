@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // TestInitOfSilentNodes: of one node that could not be looked at no cluster of one is made. A
@@ -42,9 +43,9 @@ func TestInitOfSilentNodes(t *testing.T) {
 // TestNamesOfInit: who was named by an IP address gets its host name; a name that a file gives
 // is what its operators know the machine by, and stays.
 func TestNamesOfInit(t *testing.T) {
-	f := etcdops.Facts{Nodes: []etcdops.NodeFacts{
-		{Node: "etcd-a", Address: "10.0.0.1", Host: etcdops.HostFacts{Hostname: "m1"}},
-		{Node: "10.0.0.2", Address: "10.0.0.2", Host: etcdops.HostFacts{Hostname: "m2"}},
+	f := etcdops.Facts{Nodes: []nodeops.NodeFacts{
+		{Node: "etcd-a", Address: "10.0.0.1", Host: nodeops.HostFacts{Hostname: "m1"}},
+		{Node: "10.0.0.2", Address: "10.0.0.2", Host: nodeops.HostFacts{Hostname: "m2"}},
 	}}
 	if got := hostNames(f, true); len(got) != 1 || got["10.0.0.2"] != "m2" {
 		t.Errorf("from a file: %v", got)

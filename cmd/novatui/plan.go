@@ -21,10 +21,12 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // planned are the procedures that can be asked for by name.
@@ -196,13 +198,13 @@ func (o *planOptions) printPlan(pl planner, plan engine.Plan, facts etcdops.Fact
 
 // nodesMeant are the nodes that a procedure is asked for. One that acts on the whole cluster takes
 // none, but those with which the diagnosis recommends it are its own words, and so is every member.
-func nodesMeant(r workflows.Request, v etcdops.Verdict) ([]string, error) {
+func nodesMeant(r planning.Request, v etcdops.Verdict) ([]string, error) {
 	if workflows.ScopeOf(r.Procedure) != workflows.AllNodes || len(r.Nodes) == 0 {
 		return r.Nodes, nil
 	}
 	var members []string
 	for _, m := range v.Members {
-		if m.Node != "" && m.State != etcdops.StateNoEtcd {
+		if m.Node != "" && m.State != nodeops.StateNoEtcd {
 			members = append(members, m.Node)
 		}
 	}
@@ -228,13 +230,13 @@ func (o *planOptions) applyCommand(cluster string) string {
 }
 
 // planRequest checks the command line before anything is connected.
-func (o *planOptions) planRequest(cmd *cobra.Command, procedure string) (workflows.Request, error) {
-	r := workflows.Request{Procedure: etcdops.Procedure(procedure), Nodes: o.nodes, Gone: o.gone, Cipher: o.cipher, DeleteNodes: o.deleted}
-	scope, restores := workflows.ScopeOf(r.Procedure), r.Procedure == etcdops.ProcedureRestore || r.Procedure == etcdops.ProcedureRebuild
+func (o *planOptions) planRequest(cmd *cobra.Command, procedure string) (planning.Request, error) {
+	r := planning.Request{Procedure: nodeops.Procedure(procedure), Nodes: o.nodes, Gone: o.gone, Cipher: o.cipher, DeleteNodes: o.deleted}
+	scope, restores := workflows.ScopeOf(r.Procedure), r.Procedure == nodeops.ProcedureRestore || r.Procedure == nodeops.ProcedureRebuild
 	switch {
 	case !slices.Contains(planned, string(r.Procedure)):
 		return r, wrongUsage(msg.M("usage.unknown-procedure", "given", procedure), suggestProcedure(cmd.Root(), procedure))
-	case len(o.deleted) > 0 && r.Procedure != etcdops.ProcedurePostRestore:
+	case len(o.deleted) > 0 && r.Procedure != nodeops.ProcedurePostRestore:
 		return r, wrongUsage(msg.M("usage.delete-node"), msg.M("usage.hint.leave-out", "flags", "--delete-node"))
 	case scope != workflows.AllNodes && len(o.nodes) == 0:
 		return r, wrongUsage(msg.M("usage.needs-node", "procedure", procedure), msg.M("usage.hint.node"))
@@ -260,8 +262,8 @@ func (o *planOptions) wantsReplay() bool { return o.replay || o.until != "" }
 func (o *planOptions) lacksSource() bool { return len(o.snapshots) == 0 && !o.rescue }
 
 // parseUntil checks --replay and --until.
-func (o *planOptions) parseUntil(procedure etcdops.Procedure) (replay.Target, error) {
-	if o.wantsReplay() && procedure != etcdops.ProcedureRestore && procedure != etcdops.ProcedureRebuild {
+func (o *planOptions) parseUntil(procedure nodeops.Procedure) (replay.Target, error) {
+	if o.wantsReplay() && procedure != nodeops.ProcedureRestore && procedure != nodeops.ProcedureRebuild {
 		return replay.Target{}, wrongUsage(msg.M("replay.usage.procedure"), msg.M("usage.hint.leave-out", "flags", "--replay, --until"))
 	}
 	if o.until == "" {
@@ -271,10 +273,10 @@ func (o *planOptions) parseUntil(procedure etcdops.Procedure) (replay.Target, er
 }
 
 // checkRescue checks that --rescue stands alone: it chooses its sources and its moment itself.
-func (o *planOptions) checkRescue(procedure etcdops.Procedure) error {
+func (o *planOptions) checkRescue(procedure nodeops.Procedure) error {
 	switch {
 	case !o.rescue:
-	case procedure != etcdops.ProcedureRestore:
+	case procedure != nodeops.ProcedureRestore:
 		return wrongUsage(msg.M("usage.rescue.procedure"), msg.M("usage.hint.leave-out", "flags", "--rescue"))
 	case len(o.snapshots) > 0 || o.wantsReplay():
 		return wrongUsage(msg.M("usage.rescue.sources"), msg.M("usage.hint.leave-out", "flags", "--snapshot, --replay, --until"))
@@ -282,14 +284,14 @@ func (o *planOptions) checkRescue(procedure etcdops.Procedure) error {
 	return nil
 }
 
-func parseSnapshots(procedure etcdops.Procedure, given []string) ([]workflows.SnapshotRef, error) {
-	var refs []workflows.SnapshotRef
+func parseSnapshots(procedure nodeops.Procedure, given []string) ([]planning.SnapshotRef, error) {
+	var refs []planning.SnapshotRef
 	for _, s := range given {
 		ref, err := parseSnapshot(s)
 		if err != nil {
 			return nil, err
 		}
-		if procedure == etcdops.ProcedureRebuild && ref.Node == "" { // Blank nodes have no backup.
+		if procedure == nodeops.ProcedureRebuild && ref.Node == "" { // Blank nodes have no backup.
 			ref.Node = etcdops.LocalNode
 		}
 		refs = append(refs, ref)
@@ -299,8 +301,8 @@ func parseSnapshots(procedure etcdops.Procedure, given []string) ([]workflows.Sn
 
 // parseSnapshot reads [NODE:]PATH. A relative path or a stream is on this machine. A control character in the path is
 // refused as an unsafe request, not as a typing error: no command is made of it.
-func parseSnapshot(s string) (workflows.SnapshotRef, error) {
-	ref := workflows.SnapshotRef{Path: s}
+func parseSnapshot(s string) (planning.SnapshotRef, error) {
+	ref := planning.SnapshotRef{Path: s}
 	if strings.IndexFunc(s, unicode.IsControl) >= 0 {
 		return ref, fmt.Errorf("%w: the snapshot path %q contains a control character", engine.ErrRefused, s)
 	}
@@ -311,7 +313,7 @@ func parseSnapshot(s string) (workflows.SnapshotRef, error) {
 		return ref, wrongUsage(msg.M("local.s3", "given", s), msg.M("local.hint.s3"))
 	}
 	if node, path := nodepath.Split(s); node == etcdops.LocalNode || nodepath.Matches(s) {
-		return workflows.SnapshotRef{Node: node, Path: path}, nil
+		return planning.SnapshotRef{Node: node, Path: path}, nil
 	}
 	if _, _, err := etcddb.ResolveLinks(s); s == "" || errors.Is(err, fs.ErrNotExist) && !backup.IsStdin(s) {
 		return ref, wrongUsage(msg.M("usage.snapshot-path", "given", s), msg.M("usage.hint.snapshot-path"))

@@ -14,9 +14,10 @@ import (
 	"github.com/novatui/novatui/app/session/runner"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // planner builds the plans of a session, and prints what is read to choose their data.
@@ -28,7 +29,7 @@ type planner struct {
 }
 
 // prepare chooses a request's files, and returns a diagnosis that knows them.
-func (pl planner) prepare(ctx context.Context, request *workflows.Request) (d diagnosed, err error) {
+func (pl planner) prepare(ctx context.Context, request *planning.Request) (d diagnosed, err error) {
 	if request.Snapshots, err = pl.term.backups().ChooseSources(ctx, pl.s, *request); err != nil {
 		return d, runner.WrapRequestError(err)
 	}
@@ -37,7 +38,7 @@ func (pl planner) prepare(ctx context.Context, request *workflows.Request) (d di
 }
 
 // chooseBeforePoint replaces a local directory by its snapshot from before a point in time, which may not be its newest.
-func (pl planner) chooseBeforePoint(ctx context.Context, refs []workflows.SnapshotRef, until replay.Target) error {
+func (pl planner) chooseBeforePoint(ctx context.Context, refs []planning.SnapshotRef, until replay.Target) error {
 	for i, ref := range refs {
 		if until.IsZero() || ref.Node != "" && ref.Node != etcdops.LocalNode {
 			continue
@@ -47,7 +48,7 @@ func (pl planner) chooseBeforePoint(ctx context.Context, refs []workflows.Snapsh
 			return err
 		}
 		if path != "" {
-			refs[i] = workflows.SnapshotRef{Node: etcdops.LocalNode, Path: path}
+			refs[i] = planning.SnapshotRef{Node: etcdops.LocalNode, Path: path}
 			pl.term.printWrapped("local.chosen", "path", path)
 		}
 	}
@@ -57,7 +58,7 @@ func (pl planner) chooseBeforePoint(ctx context.Context, refs []workflows.Snapsh
 // planData plans with the newest data. The progress and the notes of reading it go to stderr.
 func (pl planner) planData(ctx context.Context, d diagnosed, r session.DataRequest) (engine.Plan, error) {
 	r.Facts = d.facts
-	r.BuildSource = func(ctx context.Context, request workflows.Request) (engine.Plan, error) {
+	r.BuildSource = func(ctx context.Context, request planning.Request) (engine.Plan, error) {
 		return pl.s.Build(ctx, d.facts, d.verdict, request)
 	}
 	bar := pl.term.console().NewProgressBar(pl.term.text("replay.progress"))
@@ -72,8 +73,8 @@ func (pl planner) planData(ctx context.Context, d diagnosed, r session.DataReque
 		bar.Close()
 		pl.printNotes(notes, err)
 	}
-	r.Build = func(ctx context.Context, request workflows.Request) (engine.Plan, error) {
-		if request.Procedure == etcdops.ProcedureRebuild {
+	r.Build = func(ctx context.Context, request planning.Request) (engine.Plan, error) {
+		if request.Procedure == nodeops.ProcedureRebuild {
 			pl.term.advise("archive.rebuild.copied")
 		}
 		fresh, err := pl.prepare(ctx, &request)
@@ -95,7 +96,7 @@ func (pl planner) planData(ctx context.Context, d diagnosed, r session.DataReque
 }
 
 // announceReading names the source that a replay starts from, because the plan that follows has only the result.
-func (pl planner) announceReading(source etcdops.Snapshot) {
+func (pl planner) announceReading(source nodeops.Snapshot) {
 	switch {
 	case source.Path == "":
 		pl.term.advise("cmd.rescue.reading")

@@ -13,7 +13,7 @@ import (
 
 	"github.com/novatui/novatui/app/output"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/test/testkit/remotetest"
 )
@@ -110,9 +110,9 @@ func checkDistroFields(t *testing.T, out string) (d output.Diagnosis) {
 // and no line is wider than 80 columns: a wrapped command is easily copied in part.
 func TestVendorsWayFitsTheScreen(t *testing.T) {
 	run := foreignCluster(t, 3, map[string]string{k3sDB + "/etcd/name": "m1"})
-	for _, p := range []etcdops.Platform{
-		etcdops.PlatformK3s, etcdops.PlatformRKE2, etcdops.PlatformK0s,
-		etcdops.PlatformTalos, etcdops.PlatformContainer,
+	for _, p := range []nodeops.Platform{
+		nodeops.PlatformK3s, nodeops.PlatformRKE2, nodeops.PlatformK0s,
+		nodeops.PlatformTalos, nodeops.PlatformContainer,
 	} {
 		for _, lang := range msg.Languages {
 			out, _ := run("platform: "+string(p)+"\n", "diagnose", "--lang", lang)

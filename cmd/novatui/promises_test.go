@@ -29,6 +29,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/test/testkit/pinned"
 	"github.com/novatui/novatui/workflows"
@@ -151,10 +152,10 @@ func listGuardIDs(t *testing.T) (ids []string) {
 // convertedFields are plain strings in their structs, and get their values from these types.
 var convertedFields = map[string]reflect.Type{
 	"diagnose .state":                        reflect.TypeFor[etcdops.ClusterState](),
-	"diagnose .platform":                     reflect.TypeFor[etcdops.Platform](),
-	"diagnose .members[].state":              reflect.TypeFor[etcdops.MemberState](),
+	"diagnose .platform":                     reflect.TypeFor[nodeops.Platform](),
+	"diagnose .members[].state":              reflect.TypeFor[nodeops.MemberState](),
 	"diagnose .nodes[].error_kind":           reflect.TypeFor[remote.Failure](),
-	"diagnose .recommended.procedure":        reflect.TypeFor[etcdops.Procedure](),
+	"diagnose .recommended.procedure":        reflect.TypeFor[nodeops.Procedure](),
 	"diagnose .procedures[].guards[].result": reflect.TypeFor[engine.GuardResult](),
 	"diagnose .snapshots[].condition":        reflect.TypeFor[etcddb.Condition](),
 	"diagnose .snapshots[].kind":             reflect.TypeFor[etcddb.Kind](),

@@ -11,10 +11,11 @@ import (
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 type rebuildOptions struct {
@@ -59,7 +60,7 @@ func (o *rebuildOptions) run(ctx context.Context, backup string) error {
 	}
 	defer s.Close()
 	pl := planner{term: o.term, s: s}
-	r := session.DataRequest{Request: workflows.Request{Procedure: etcdops.ProcedureRebuild, Snapshots: []workflows.SnapshotRef{ref}, Gone: o.gone, Overrides: approval.Overrides}}
+	r := session.DataRequest{Request: planning.Request{Procedure: nodeops.ProcedureRebuild, Snapshots: []planning.SnapshotRef{ref}, Gone: o.gone, Overrides: approval.Overrides}}
 	if o.replay {
 		r.Recovery = etcdops.RecoveryReplay
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/app/session/runner"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -12,7 +13,7 @@ import (
 // hosts that let nobody in are a refusal.
 func TestStatusOfHostsThatRefuse(t *testing.T) {
 	for _, why := range remote.Failures {
-		f := etcdops.Facts{Nodes: []etcdops.NodeFacts{{Node: "a", ErrorKind: remote.FailureSilent}, {Node: "b", ErrorKind: why}}}
+		f := etcdops.Facts{Nodes: []nodeops.NodeFacts{{Node: "a", ErrorKind: remote.FailureSilent}, {Node: "b", ErrorKind: why}}}
 		want := 3
 		if why.Silent() {
 			want = 1

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -22,7 +23,7 @@ type repairOptions struct {
 }
 
 func newRepairs(term *terminal, finder *clusterFinder, sessions *connector) (commands []*cobra.Command) {
-	for _, name := range append(workflows.Repairs(), string(etcdops.ProcedurePostRestore)) {
+	for _, name := range append(workflows.Repairs(), string(nodeops.ProcedurePostRestore)) {
 		o := &repairOptions{runOptions{term: term, sessions: sessions}, planOptions{term: term, finder: finder, sessions: sessions}}
 		commands = append(commands, newRepair(o, name))
 	}
@@ -43,23 +44,23 @@ func newRepair(o *repairOptions, name string) *cobra.Command {
 	cmd.Flags().Lookup("confirm").Usage = "help.flag.confirm-repair"
 	cmd.Flags().BoolVar(&o.dry, "dry-run", false, "help.flag.dry-rollback")
 	example := "  novatui " + name
-	if workflows.ScopeOf(etcdops.Procedure(name)) != workflows.AllNodes {
+	if workflows.ScopeOf(nodeops.Procedure(name)) != workflows.AllNodes {
 		cmd.Use, example = name+" --node NODE", example+" --node master-2"
 		o.plan.addNodesFlag(cmd, &o.plan.nodes, "node")
 	}
-	switch etcdops.Procedure(name) {
-	case etcdops.ProcedureRestore:
+	switch nodeops.Procedure(name) {
+	case nodeops.ProcedureRestore:
 		cmd.Use, example = name+" SNAPSHOT", example+" ./backups"
 		cmd.GroupID, cmd.Args, cmd.ValidArgsFunction = groupCommon, atMost(1), nil
 		cmd.Example = "  novatui restore backup.db\n  novatui restore master-1:/tmp/etcd.db\n  novatui restore --rescue\n" +
 			"  novatui restore backup.db --override 'newer-data-exists=newer-data-exists prod'\n"
 		o.plan.addSourceFlags(cmd)
 		o.plan.addNodesFlag(cmd, &o.plan.gone, "gone")
-	case etcdops.ProcedureSalvage, etcdops.ProcedureJoin:
+	case nodeops.ProcedureSalvage, nodeops.ProcedureJoin:
 		o.plan.addNodesFlag(cmd, &o.plan.gone, "gone")
-	case etcdops.ProcedureDefrag:
+	case nodeops.ProcedureDefrag:
 		cmd.GroupID = groupCommon
-	case etcdops.ProcedurePostRestore:
+	case nodeops.ProcedurePostRestore:
 		cmd.Flags().StringSliceVar(&o.plan.deleted, "delete-node", nil, "help.flag.delete-node")
 	default:
 	}
@@ -69,7 +70,7 @@ func newRepair(o *repairOptions, name string) *cobra.Command {
 
 func (o *repairOptions) run(cmd *cobra.Command, args []string) error {
 	o.plan.snapshots, o.plan.overrides = append(o.plan.snapshots, args...), o.overrides
-	if cmd.Name() == string(etcdops.ProcedureRestore) && o.plan.lacksSource() {
+	if cmd.Name() == string(nodeops.ProcedureRestore) && o.plan.lacksSource() {
 		return wrongUsage(msg.M("usage.needs-snapshot"), msg.M("usage.hint.restore"))
 	}
 	if o.dry {
@@ -142,7 +143,7 @@ func (o *repairOptions) showPlan(plan engine.Plan, approval engine.Approval) err
 		return err
 	}
 	// The steps of a restore would push what it loses, or later its result, off the screen.
-	omitsSteps := o.confirm == plan.Cluster || o.mayAsk() && workflows.ReplacesCluster(etcdops.Procedure(plan.Procedure))
+	omitsSteps := o.confirm == plan.Cluster || o.mayAsk() && workflows.ReplacesCluster(nodeops.Procedure(plan.Procedure))
 	if omitsSteps && !o.term.wantsJSON() && !o.term.verbose {
 		return output.WritePlanTerms(o.term.stderr, plan, o.term.advicePrinter())
 	}

@@ -8,18 +8,20 @@ import (
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/app/session/runner"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // runNext plans the next fix, has it confirmed, and follows its run.
 func (o *repairLoop) runNext(ctx context.Context, s *session.Session, d diagnosed, next workflows.Next) (err error) {
-	request, r := workflows.Request{Procedure: next.Procedure, Nodes: next.Nodes, Overrides: map[string]string{}}, d.verdict.Recommended
+	request, r := planning.Request{Procedure: next.Procedure, Nodes: next.Nodes, Overrides: map[string]string{}}, d.verdict.Recommended
 	var recovery etcdops.Recovery
 	if r.Recovery == etcdops.RecoveryRescue {
 		recovery = r.Recovery
-	} else if r.Procedure == etcdops.ProcedureRestore {
+	} else if r.Procedure == nodeops.ProcedureRestore {
 		if request.Snapshots, err = parseSnapshots(r.Procedure, []string{r.Snapshot}); err != nil {
 			return err
 		}

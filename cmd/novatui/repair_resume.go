@@ -7,7 +7,7 @@ import (
 
 	"github.com/novatui/novatui/app/output"
 	"github.com/novatui/novatui/app/session"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -16,7 +16,7 @@ import (
 func (d diagnosed) findRunFirst() (run engine.RunInfo, found bool) {
 	at := slices.IndexFunc(d.runs, func(run engine.RunInfo) bool {
 		// A fix that was cut off is planned again from what the nodes show.
-		return run.Active || run.ComesFirst() && run.Procedure != string(etcdops.ProcedureFixCause)
+		return run.Active || run.ComesFirst() && run.Procedure != string(nodeops.ProcedureFixCause)
 	})
 	if at < 0 {
 		return run, false

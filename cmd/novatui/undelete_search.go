@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
@@ -91,14 +92,14 @@ func (d deletedSearch) formatEarlierCommand() string {
 }
 
 // findExisting returns the requested object if the cluster has it, and it is not being deleted.
-func (d deletedSearch) findExisting(ctx context.Context, live session.Source) (objects.Object, error) {
+func (d deletedSearch) findExisting(ctx context.Context, live session.Source) (kubeobject.Object, error) {
 	r := d.request
 	now, err := session.Select(ctx, live, etcddb.Selection{Suffixes: []string{"/" + r.Name}})
 	if err != nil {
-		return objects.Object{}, badFile(err, msg.Msg{})
+		return kubeobject.Object{}, badFile(err, msg.Msg{})
 	}
 	for key, value := range now.Values {
-		id, ok := objects.Of(now.Registry, key)
+		id, ok := kubeobject.Of(now.Registry, key)
 		if !ok || !id.Is(r.Kind) || id.Namespace != r.Namespace && (r.Namespace != "" || id.Namespace != "default") {
 			continue
 		}
@@ -108,7 +109,7 @@ func (d deletedSearch) findExisting(ctx context.Context, live session.Source) (o
 		}
 		return id, nil
 	}
-	return objects.Object{}, nil
+	return kubeobject.Object{}, nil
 }
 
 func (d deletedSearch) formatCommand(flags ...string) string {

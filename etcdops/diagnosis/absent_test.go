@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // unusedMachines makes the last nodes of a cluster machines that never had etcd.
@@ -13,7 +14,7 @@ func unusedMachines(f *etcdops.Facts, n int) {
 	left := len(f.Nodes) - n
 	f.Members = f.Members[:left]
 	for i := range f.Nodes {
-		f.Nodes[i].Platform = etcdops.PlatformSystemd
+		f.Nodes[i].Platform = nodeops.PlatformSystemd
 	}
 	for i := left; i < len(f.Nodes); i++ {
 		setUpAgain(f, i+1)
@@ -30,7 +31,7 @@ func TestSpareMachines(t *testing.T) {
 			node := fmt.Sprintf("master-%d", c.members+1)
 			facts := brokenBy(c.members+c.spare, func(f *etcdops.Facts) { unusedMachines(f, c.spare) })
 			if c.joins {
-				check(t, verdictCase{"", facts, healthy, "new-machine " + node, etcdops.ProcedureJoin, node, false})
+				check(t, verdictCase{"", facts, healthy, "new-machine " + node, nodeops.ProcedureJoin, node, false})
 				return
 			}
 			check(t, verdictCase{"", facts, healthy, "", none, "", false})

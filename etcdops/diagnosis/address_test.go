@@ -6,15 +6,16 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // movedHost gives the machine of a node another address: its etcd ends at each start.
-func movedHost(f *etcdops.Facts, i int) *etcdops.NodeFacts {
+func movedHost(f *etcdops.Facts, i int) *nodeops.NodeFacts {
 	n := crashing(f, i)
 	host := strings.TrimSuffix(strings.TrimPrefix(n.Env.Values["ETCD_INITIAL_ADVERTISE_PEER_URLS"], "https://"), ":2380")
 	n.Env.Values["ETCD_LISTEN_PEER_URLS"] = "https://" + host + ":2380"
 	n.Address = "10.0.0.1" + strings.TrimPrefix(host, "10.0.0.")
-	n.Host.Addresses = []etcdops.AddressFacts{{IP: n.Address, Bits: 24, Device: "eth0"}}
+	n.Host.Addresses = []nodeops.AddressFacts{{IP: n.Address, Bits: 24, Device: "eth0"}}
 	journal(n, 77, saysRunning, `{"level":"fatal","ts":"2026-11-03T14:00:01Z","caller":"etcdmain/etcd.go:157","msg":"discovery failed","error":"listen tcp `+host+`:2380: bind: cannot assign requested address"}`)
 	return n
 }
@@ -23,11 +24,11 @@ func TestNewAddresses(t *testing.T) {
 	for name, c := range map[string]struct {
 		members   int
 		breakIt   func(f *etcdops.Facts)
-		procedure etcdops.Procedure
+		procedure nodeops.Procedure
 		nodes     []string
 	}{
-		"of one of three":  {3, func(f *etcdops.Facts) { movedHost(f, 2) }, etcdops.ProcedureReaddress, []string{"master-2"}},
-		"of two of five":   {5, func(f *etcdops.Facts) { movedHost(f, 2); movedHost(f, 4) }, etcdops.ProcedureReaddress, []string{"master-2", "master-4"}},
+		"of one of three":  {3, func(f *etcdops.Facts) { movedHost(f, 2) }, nodeops.ProcedureReaddress, []string{"master-2"}},
+		"of two of five":   {5, func(f *etcdops.Facts) { movedHost(f, 2); movedHost(f, 4) }, nodeops.ProcedureReaddress, []string{"master-2", "master-4"}},
 		"beside a stopped": {5, func(f *etcdops.Facts) { movedHost(f, 2); stopped(f, 4) }, restart, []string{"master-4"}},
 		"of all": {3, func(f *etcdops.Facts) {
 			for i := range f.Nodes {
@@ -40,7 +41,7 @@ func TestNewAddresses(t *testing.T) {
 		"of which several could be it": {3, func(f *etcdops.Facts) {
 			n := movedHost(f, 2)
 			n.Address = "master-2"
-			n.Host.Addresses = append(n.Host.Addresses, etcdops.AddressFacts{IP: "10.0.0.99", Bits: 24, Device: "eth1"})
+			n.Host.Addresses = append(n.Host.Addresses, nodeops.AddressFacts{IP: "10.0.0.99", Bits: 24, Device: "eth1"})
 		}, fixCause, []string{"master-2"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -58,7 +59,7 @@ func TestNewAddresses(t *testing.T) {
 	}
 }
 
-func advertiseWrongPort(n *etcdops.NodeFacts) {
+func advertiseWrongPort(n *nodeops.NodeFacts) {
 	n.Env.Values["ETCD_ADVERTISE_CLIENT_URLS"] = "https://" + n.Address + ":2397"
 	n.Endpoint.AdvertisedError = "connection refused"
 }

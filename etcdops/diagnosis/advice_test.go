@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/logtest"
 )
 
@@ -34,7 +35,7 @@ func contradictions(v etcdops.Verdict) []string {
 	}
 	r := v.Recommended
 	for node := range said {
-		whole := r.Procedure == etcdops.ProcedureSalvage || r.Procedure == etcdops.ProcedureRestore
+		whole := r.Procedure == nodeops.ProcedureSalvage || r.Procedure == nodeops.ProcedureRestore
 		if whole || slices.Contains(r.Nodes, node) {
 			said[node] = append(said[node], string(r.Procedure))
 		}

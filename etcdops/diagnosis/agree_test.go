@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/diagnosis/explain"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/logtest"
 )
 
@@ -64,7 +65,7 @@ func TestExplainAgrees(t *testing.T) {
 				t.Errorf("%s: explain says %s, diagnose %s", s.How, x.Causes[0].ID, s.Want)
 			}
 			p := v.Recommended.Procedure
-			if destroys(x.Remedy) && p != etcdops.ProcedureRejoin && p != etcdops.ProcedureRestore {
+			if destroys(x.Remedy) && p != nodeops.ProcedureRejoin && p != nodeops.ProcedureRestore {
 				t.Errorf("%s: explain says %s, diagnose %s", s.How, x.Remedy, p)
 			}
 		})
@@ -107,7 +108,7 @@ func TestSamplesAgree(t *testing.T) {
 			}
 			v := diagnosis.Diagnose(f)
 			p := v.Recommended.Procedure
-			if (p == etcdops.ProcedureRejoin || p == etcdops.ProcedureRestore) && !destroys(logrules.Remedy(c.Remedy)) {
+			if (p == nodeops.ProcedureRejoin || p == nodeops.ProcedureRestore) && !destroys(logrules.Remedy(c.Remedy)) {
 				t.Errorf("%s: diagnose recommends %s where %s is right\n%s", c.ID, p, c.Remedy, diagnosis.Describe(v))
 			}
 			if v.State == etcdops.ClusterHealthy && len(v.Causes) == 0 && x.Remedy != logrules.None {
@@ -148,5 +149,5 @@ func agrees(c logtest.Case, v etcdops.Verdict, x explain.Answer) bool {
 		return true
 	}
 	return slices.Contains(family, first) && slices.Contains(family, v.Causes[0].ID) &&
-		x.Remedy == logrules.FixCause && v.Recommended.Procedure == etcdops.ProcedureFixCause
+		x.Remedy == logrules.FixCause && v.Recommended.Procedure == nodeops.ProcedureFixCause
 }

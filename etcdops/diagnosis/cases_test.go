@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/logtest"
 )
 
@@ -30,8 +31,8 @@ func caseFacts(c logtest.Case) (f etcdops.Facts, ok bool) {
 	victim := min(2, total)
 	for i := range f.Nodes {
 		n := &f.Nodes[i]
-		n.Data = etcdops.DirFacts{Path: "/var/lib/etcd", FreeInodes: -1, Error: "not looked at"}
-		n.WAL = etcdops.DirFacts{FreeInodes: -1, Error: "not looked at"}
+		n.Data = nodeops.DirFacts{Path: "/var/lib/etcd", FreeInodes: -1, Error: "not looked at"}
+		n.WAL = nodeops.DirFacts{FreeInodes: -1, Error: "not looked at"}
 		n.Ports, n.Host.SkewErrorMillis = nil, -1
 	}
 	if down > 0 {
@@ -47,11 +48,11 @@ func caseFacts(c logtest.Case) (f etcdops.Facts, ok bool) {
 		noLeader(&f)
 	}
 	for i, l := range c.Log {
-		f.Nodes[victim-1].Journal = append(f.Nodes[victim-1].Journal, etcdops.LogLine{N: i + 1, Text: l})
+		f.Nodes[victim-1].Journal = append(f.Nodes[victim-1].Journal, nodeops.LogLine{N: i + 1, Text: l})
 	}
 	if victim > 1 {
 		for i, l := range c.PeersLog {
-			f.Nodes[0].Journal = append(f.Nodes[0].Journal, etcdops.LogLine{N: i + 1, Text: l})
+			f.Nodes[0].Journal = append(f.Nodes[0].Journal, nodeops.LogLine{N: i + 1, Text: l})
 		}
 	}
 	caseIDs(c, &f, victim)
@@ -88,7 +89,7 @@ func caseUnit(c logtest.Case, f *etcdops.Facts, i int) {
 	last := strings.Join(c.Log[max(0, len(c.Log)-6):], "\n")
 	switch {
 	case strings.Contains(s, "oom-kill"):
-		down(f, i, etcdops.ServiceFailed, "oom-kill", "killed", 9, 1)
+		down(f, i, nodeops.ServiceFailed, "oom-kill", "killed", 9, 1)
 	case strings.HasPrefix(s, "inactive"), strings.Contains(s, "exited (0)"),
 		s == "" && strings.Contains(last, "signal; shutting down"), s == "" && strings.Contains(last, "signal, shutting down"):
 		stopped(f, i)
@@ -96,9 +97,9 @@ func caseUnit(c logtest.Case, f *etcdops.Facts, i int) {
 		silent(f, i)
 	case strings.HasPrefix(s, "activating (start"):
 		n := silent(f, i)
-		n.Service.State = etcdops.ServiceStarting
+		n.Service.State = nodeops.ServiceStarting
 	case strings.HasPrefix(s, "failed"), strings.HasPrefix(s, "exited"):
-		down(f, i, etcdops.ServiceFailed, "exit-code", "exited", 1, 5)
+		down(f, i, nodeops.ServiceFailed, "exit-code", "exited", 1, 5)
 	default:
 		crashing(f, i)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // findCauses runs every check. A check is a function that takes the builder and what it reads of the view. The order
@@ -160,7 +161,7 @@ func rankCauses(view clusterView, causes causeList) {
 		}
 		s[1] = -c.Confidence.Weight()
 		s[2] = logrules.Known().Rank(c.ID)
-		s[3] = slices.IndexFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Node == c.Node })
+		s[3] = slices.IndexFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Node == c.Node })
 		return s
 	}
 	slices.SortStableFunc(causes, func(a, b etcdops.Cause) int {

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 const causeCertBad = "cert-bad"
@@ -47,7 +48,7 @@ func checkCerts(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
 }
 
 // checkValidity reports a certificate that has expired or is not valid yet, and returns whether it did.
-func checkValidity(causes *causeBuilder, c *nodeCase, cert etcdops.CertFacts) bool {
+func checkValidity(causes *causeBuilder, c *nodeCase, cert nodeops.CertFacts) bool {
 	now, sure := c.now(), c.blamed(cert)
 	switch {
 	case cert.Error != "":
@@ -107,7 +108,7 @@ func (c *nodeCase) weighFault(f pki.Fault) etcdops.Confidence {
 // blamed is how sure it is that a member is down for a certificate that is of no use. One of
 // etcdctl's only matters where a member runs and nothing answers: then it may be ours that
 // fails. Those of the API server and of kubeadm's tools keep no member down.
-func (c *nodeCase) blamed(cert etcdops.CertFacts) etcdops.Confidence {
+func (c *nodeCase) blamed(cert nodeops.CertFacts) etcdops.Confidence {
 	switch {
 	case pki.OfMember(cert):
 		return etcdops.Certain
@@ -145,7 +146,7 @@ func (ch repairChooser) isReissuable(c *nodeCase) bool {
 	repair := pki.PlanRepair(ch.facts, []string{node})
 	otherCause := slices.ContainsFunc(ch.causes.listOutside(node), func(o etcdops.Cause) bool { return !slices.Contains(endsWithRenewal, o.ID) })
 	caExpired := slices.ContainsFunc(repair.Certs, func(r pki.Reissue) bool {
-		return ch.facts.Expired(c.facts, etcdops.CertFacts{NotAfter: r.Authority.NotAfter})
+		return ch.facts.Expired(c.facts, nodeops.CertFacts{NotAfter: r.Authority.NotAfter})
 	})
 	left := slices.ContainsFunc(pki.FindFaults(ch.facts, c.facts), func(f pki.Fault) bool {
 		return c.weighFault(f) != etcdops.Possible && !repair.Replaces(node, f.Cert.Path)
@@ -157,13 +158,13 @@ func (ch repairChooser) isReissuable(c *nodeCase) bool {
 func (ch repairChooser) recommendRenewal(expiry string) (etcdops.Recommendation, bool) {
 	expired, wrong := listExpired(ch.facts), ch.listReissuable()
 	if len(wrong) == 0 {
-		return act(etcdops.ProcedureRenew, expired, expiry), len(expired) > 0
+		return act(nodeops.ProcedureRenew, expired, expiry), len(expired) > 0
 	}
-	nodes := selectNodes(ch.facts, func(n etcdops.NodeFacts) bool {
+	nodes := selectNodes(ch.facts, func(n nodeops.NodeFacts) bool {
 		return slices.Contains(expired, n.Node) || slices.Contains(wrong, n.Node)
 	})
-	return act(etcdops.ProcedureRenew, nodes, "reissue"), true
+	return act(nodeops.ProcedureRenew, nodes, "reissue"), true
 }
 
 // CoversHost reports whether a certificate is valid for a host.
-func CoversHost(c etcdops.CertFacts, host string) bool { return pki.CoversHost(c, host) }
+func CoversHost(c nodeops.CertFacts, host string) bool { return pki.CoversHost(c, host) }

@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
@@ -69,7 +70,7 @@ func checkStrangers(causes *causeBuilder, f etcdops.Facts, strangers strangerSet
 }
 
 // checkYounger names the snapshot beside which the cluster is new and small.
-func checkYounger(causes *causeBuilder, f etcdops.Facts, younger etcdops.Snapshot) {
+func checkYounger(causes *causeBuilder, f etcdops.Facts, younger nodeops.Snapshot) {
 	if younger.SizeBytes == 0 {
 		return
 	}
@@ -125,7 +126,7 @@ func checkReplacement(causes *causeBuilder, f etcdops.Facts, replaced replacemen
 
 // hasAPI reports whether an API server runs as a static pod: the restore takes it off.
 func hasAPI(f etcdops.Facts) bool {
-	return slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.API.Running() })
+	return slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.API.Running() })
 }
 
 // checkAhead says what only the member that is ahead has.
@@ -198,7 +199,7 @@ func checkMounts(causes *causeBuilder, f etcdops.Facts, replaced replacement, no
 
 // findRestoredDir returns the directory that was restored by hand for the only member, which now lacks the objects.
 // Several members need a restore as one cluster, which their directories do not prove.
-func findRestoredDir(f etcdops.Facts, replaced replacement, n etcdops.NodeFacts) (restored etcdops.Copy, dir string) {
+func findRestoredDir(f etcdops.Facts, replaced replacement, n nodeops.NodeFacts) (restored etcdops.Copy, dir string) {
 	if replaced.theirs.Kind == "" || len(f.Nodes) > 1 || n.Env.Volume.DataDir == "" {
 		return etcdops.Copy{}, ""
 	}
@@ -219,7 +220,7 @@ var plainPath = regexp.MustCompile(`^/[\w./-]+$`)
 
 // buildMountCommands returns the commands that make a node's pod mount and use dir. The control plane is stopped
 // meanwhile, because a running API server would keep answering from its cache.
-func buildMountCommands(n etcdops.NodeFacts, dir string) []etcdops.FixCommand {
+func buildMountCommands(n nodeops.NodeFacts, dir string) []etcdops.FixCommand {
 	volume, manifests := n.Env.Volume, path.Dir(n.Env.Path)
 	if path.Base(manifests) != "manifests" || path.Ext(n.Env.Path) != ".yaml" ||
 		!all([]string{dir, n.Env.Path, volume.DataDir, volume.MountPath, volume.HostPath}, plainPath.MatchString) {
@@ -280,7 +281,7 @@ func WALBehindDatabase(f etcdops.Facts, node string) bool {
 	own, _ := f.Copies.Of(node)
 	n, _ := f.NodeByName(node)
 	return own.Kind == etcddb.Data && own.Condition == etcddb.Whole && n.Log.Known() &&
-		all(f.Nodes, func(o etcdops.NodeFacts) bool { return o.LacksLog() || o.Log.Known() && o.Log.Index < own.Applied })
+		all(f.Nodes, func(o nodeops.NodeFacts) bool { return o.LacksLog() || o.Log.Known() && o.Log.Index < own.Applied })
 }
 
 // failsToPublish tells a running member that is stuck from one whose files changed while they were read. Only the

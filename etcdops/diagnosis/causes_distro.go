@@ -12,6 +12,8 @@ import (
 	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logread"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 // The causes that only K3s, RKE2 and k0s have. assets/rules/causes.yaml names their sources.
@@ -29,7 +31,7 @@ const (
 // checkDistro adds the faults that are a distribution's own.
 func checkDistro(causes *causeBuilder, view clusterView) {
 	f := view.facts
-	if f.Platform().Traits().Distro != nil && !slices.ContainsFunc(f.Members, func(m etcdops.Member) bool { return m.Learner }) {
+	if f.Platform().Traits().Distro != nil && !slices.ContainsFunc(f.Members, func(m nodeops.Member) bool { return m.Learner }) {
 		// The servers retry a promotion until it succeeds, so every join leaves refusals in the log.
 		causes.remove(func(c etcdops.Cause) bool { return c.ID == "learner-behind" })
 	}
@@ -149,7 +151,7 @@ func checkBootstrap(causes *causeBuilder, cluster identity, quorum etcdops.Quoru
 // checkOrphan reports an etcd that has outlived the server's unit.
 func checkOrphan(causes *causeBuilder, c *nodeCase, layout *distro.Layout) {
 	n := c.facts
-	at := slices.IndexFunc(n.Running, func(p etcdops.ProcessFacts) bool { return slices.Contains(n.Data.Holders, p.PID) })
+	at := slices.IndexFunc(n.Running, func(p nodeops.ProcessFacts) bool { return slices.Contains(n.Data.Holders, p.PID) })
 	if layout.Hosting == distro.HostingEmbedded || !n.Service.Down() || n.Service.Missing || at < 0 && !n.Endpoint.Answers {
 		return
 	}
@@ -167,7 +169,7 @@ func checkOrphan(causes *causeBuilder, c *nodeCase, layout *distro.Layout) {
 }
 
 // holdsOwnPort reports whether a distribution's own server or etcd listens on a port. Neither need be the unit's main process.
-func holdsOwnPort(n etcdops.NodeFacts, p etcdops.PortFact) bool {
+func holdsOwnPort(n nodeops.NodeFacts, p etcdconf.PortFact) bool {
 	layout := n.Platform.Traits().Distro
 	return layout != nil && (slices.Contains(n.Data.Holders, p.PID) || n.Service.Up() && strings.HasPrefix(p.Process, layout.Program))
 }
@@ -181,7 +183,7 @@ func checkToken(causes *causeBuilder, nodes nodeList, c *nodeCase) {
 }
 
 // findTokenMismatch compares a server's configured token with the stored one of a running server, or else its own.
-func (nodes nodeList) findTokenMismatch(n etcdops.NodeFacts) (want etcdops.NodeFacts, differs bool) {
+func (nodes nodeList) findTokenMismatch(n nodeops.NodeFacts) (want nodeops.NodeFacts, differs bool) {
 	want = n
 	for _, c := range nodes {
 		if c.healthy && c.facts.Service.Running() && c.facts.Distro.TokenHash != "" {
@@ -223,7 +225,7 @@ func readServerLog(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum,
 		switch proven := provenByFacts[match.ID]; {
 		case causes.list.has(n.Node, proven):
 			causes.add(finding{cause: proven, node: n.Node, confidence: etcdops.Possible, evidence: evidence})
-		case slices.Contains(startFailures, match.ID) && !n.Service.Running() && n.Service.State != etcdops.ServiceStopped:
+		case slices.Contains(startFailures, match.ID) && !n.Service.Running() && n.Service.State != nodeops.ServiceStopped:
 			causes.removeOn(n.Node, append([]string{match.Cause}, match.Overrules...)...)
 			causes.list = append(causes.list, describeStartFailure(n, match, evidence))
 		}
@@ -244,7 +246,7 @@ func checkEmptyDatastore(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Q
 }
 
 // listCurrentLines returns the lines of the server's last two processes: in a crash loop the last one may not have failed yet.
-func listCurrentLines(n etcdops.NodeFacts) []string {
+func listCurrentLines(n nodeops.NodeFacts) []string {
 	var lines []string
 	var pids []int
 	for _, l := range slices.Backward(n.ServerLog) {
@@ -261,7 +263,7 @@ func listCurrentLines(n etcdops.NodeFacts) []string {
 }
 
 // describeStartFailure returns a rule's cause in the words of `novatui explain`, with the node's real paths.
-func describeStartFailure(n etcdops.NodeFacts, f kuberules.Finding, evidence etcdops.Evidence) etcdops.Cause {
+func describeStartFailure(n nodeops.NodeFacts, f kuberules.Finding, evidence etcdops.Evidence) etcdops.Cause {
 	d, id := n.Distro, "explain.kube."+strings.ReplaceAll(f.ID, "/", ".")
 	config := d.ConfigFile
 	if option, set := d.Find("server"); set && f.ID == "join-server-down" {

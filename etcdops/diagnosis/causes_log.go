@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // readLog adds what the rules say to a node's journal. It returns the fatal line of the deciding run, if no rule has used it.
@@ -172,7 +173,7 @@ func (r reading) findings(loaded bool) []logrules.Finding {
 			said.Add(d.line, d.first, d.last, &literals)
 		}
 	}
-	version, _ := etcdops.ParseVersion(r.c.facts.Versions.Etcd)
+	version, _ := nodeops.ParseVersion(r.c.facts.Versions.Etcd)
 	return said.Findings(logrules.Facts{Served: r.run.served, Is: r.is, IsOver: r.isOver, Version: version})
 }
 
@@ -185,11 +186,11 @@ func (r reading) isOver(*logrules.Hit) bool { return r.c.healthy }
 // endedBadly reports whether the service's last exit is one that etcd chose
 // itself. A process that was killed or that ended cleanly did not end over
 // its last error line. What is not known does not speak against it.
-func endedBadly(u etcdops.ServiceFacts) bool {
+func endedBadly(u nodeops.ServiceFacts) bool {
 	switch {
 	case u.ExitCode == "killed" && (u.ExitStatus == 9 || u.ExitStatus == 15):
 		return false
-	case u.ExitCode == "exited" && u.ExitStatus == 0 && u.State == etcdops.ServiceStopped && u.Result == etcdops.ResultSuccess:
+	case u.ExitCode == "exited" && u.ExitStatus == 0 && u.State == nodeops.ServiceStopped && u.Result == nodeops.ResultSuccess:
 		return false
 	}
 	return true

@@ -8,6 +8,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 // checkSeparate blames the cluster file instead of the members, where it puts separate clusters together.
@@ -62,7 +64,7 @@ func checkCluster(causes *causeBuilder, f etcdops.Facts, cluster identity, c *no
 func checkEnv(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
 	env := c.facts.Env
 	switch {
-	case c.facts.Bare(), c.facts.Unasked(), c.facts.Platform == etcdops.PlatformNone && f.Platform().Traits().Pods:
+	case c.facts.Bare(), c.facts.Unasked(), c.facts.Platform == nodeops.PlatformNone && f.Platform().Traits().Pods:
 		return // where there is no etcd, there are no settings either
 	case c.facts.Platform.Traits().Operated, c.facts.Platform.Traits().Distro != nil:
 		return // the members are asked for at each start
@@ -88,7 +90,7 @@ func checkEnv(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
 }
 
 // initialURLs are the peer URLs of an env file's initial cluster.
-func initialURLs(env etcdops.EnvFacts) []string {
+func initialURLs(env etcdconf.EnvFacts) []string {
 	var urls []string
 	for _, part := range strings.Split(env.InitialCluster(), ",") {
 		if _, url, ok := strings.Cut(strings.TrimSpace(part), "="); ok {
@@ -98,7 +100,7 @@ func initialURLs(env etcdops.EnvFacts) []string {
 	return urls
 }
 
-func membersURLs(members []etcdops.Member) []string {
+func membersURLs(members []nodeops.Member) []string {
 	var urls []string
 	for _, m := range members {
 		urls = append(urls, m.PeerURLs...)
@@ -127,7 +129,7 @@ func differ(a, b []string) (onlyA, onlyB []string) {
 func checkListed(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
 	n := c.facts
 	if c.listed || n.Endpoint.Answers || !c.confirmed || f.Spare(n) ||
-		slices.ContainsFunc(f.Members, func(m etcdops.Member) bool { return m.Node == "" }) {
+		slices.ContainsFunc(f.Members, func(m nodeops.Member) bool { return m.Node == "" }) {
 		return
 	}
 	// A distribution's server without data adds its own member while it starts.
@@ -144,7 +146,7 @@ const causeUnstarted = "member-unstarted"
 // checkUnstarted names the voters that were added and never started, where no quorum is left without them. One on a
 // known node has the causes of that node.
 func checkUnstarted(causes *causeBuilder, view clusterView) {
-	unstarted := slices.DeleteFunc(slices.Clone(view.facts.Members), func(m etcdops.Member) bool { return !isUnstartedElsewhere(m) })
+	unstarted := slices.DeleteFunc(slices.Clone(view.facts.Members), func(m nodeops.Member) bool { return !isUnstartedElsewhere(m) })
 	if view.quorum.Holds || len(unstarted) == 0 {
 		return
 	}
@@ -155,7 +157,7 @@ func checkUnstarted(causes *causeBuilder, view clusterView) {
 }
 
 // isUnstartedElsewhere reports whether a voter on none of our nodes has never published its name.
-func isUnstartedElsewhere(m etcdops.Member) bool {
+func isUnstartedElsewhere(m nodeops.Member) bool {
 	return m.Node == "" && m.ID != "" && m.Unstarted() && !m.Learner
 }
 
@@ -248,7 +250,7 @@ func checkPeerURLs(causes *causeBuilder, f etcdops.Facts, hashes hashComparison,
 // the nodes, it is the data that were exchanged, or have just been put back (markExchanged).
 func otherPeerURL(f etcdops.Facts, c *nodeCase) (listens, other bool) {
 	if !c.listed || c.member.ID == "" || !c.facts.Reachable || c.facts.Distro.HasMember() ||
-		slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
+		slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
 			return n.Node != c.facts.Node && overlap(n.Env.PeerURLs(), c.member.PeerURLs)
 		}) {
 		return false, false

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // Limits of the fact rules.
@@ -17,7 +18,7 @@ const (
 	// A file system with less free than this is full for etcd: the database
 	// grows by pages, the WAL by segments.
 	fullBytes  = 1 << 20
-	tightBytes = etcdops.TightBytes
+	tightBytes = nodeops.TightBytes
 )
 
 // checkAlarms: NOSPACE makes etcd refuse writes until it is disarmed.
@@ -31,7 +32,7 @@ func checkAlarms(causes *causeBuilder, c *nodeCase) {
 }
 
 func checkDisk(causes *causeBuilder, c *nodeCase) {
-	for _, d := range []etcdops.DirFacts{c.facts.Data, c.facts.WAL} {
+	for _, d := range []nodeops.DirFacts{c.facts.Data, c.facts.WAL} {
 		if d.TotalBytes <= 0 || d.Error != "" {
 			continue
 		}
@@ -48,10 +49,10 @@ func checkDisk(causes *causeBuilder, c *nodeCase) {
 }
 
 // roomy reports whether the file systems of a node's data were looked at and have room.
-func roomy(n etcdops.NodeFacts) bool { return hasRoom(n.Data) && hasRoom(n.WAL) }
+func roomy(n nodeops.NodeFacts) bool { return hasRoom(n.Data) && hasRoom(n.WAL) }
 
 // hasRoom: the directory's file system was looked at, and is not even tight.
-func hasRoom(d etcdops.DirFacts) bool {
+func hasRoom(d nodeops.DirFacts) bool {
 	return d.Error == "" && d.TotalBytes > 0 && d.FreeBytes >= tightBytes && d.FreeInodes != 0
 }
 
@@ -125,14 +126,14 @@ func checkPorts(causes *causeBuilder, c *nodeCase) {
 // checkMemory: the kernel ended etcd for want of memory.
 func checkMemory(causes *causeBuilder, c *nodeCase) {
 	u := c.facts.Service
-	if u.Result == etcdops.ResultOutOfMemory {
+	if u.Result == nodeops.ResultOutOfMemory {
 		causes.addOwnFact(c, "oom-killed", "", etcdops.Certain, "unit", "", describeService(u))
 	}
 	if len(c.facts.OOM) == 0 {
 		return
 	}
 	sure := etcdops.Possible
-	if u.Result == etcdops.ResultOutOfMemory || killed(u) {
+	if u.Result == nodeops.ResultOutOfMemory || killed(u) {
 		sure = etcdops.Certain
 	}
 	for _, text := range c.facts.OOM[max(0, len(c.facts.OOM)-maxEvidence):] {
@@ -154,7 +155,7 @@ func checkDiskErrors(causes *causeBuilder, c *nodeCase) {
 		return causes.list.has(c.facts.Node, id)
 	})
 	sure := etcdops.Possible
-	if last := etcdlog.Parse(etcdops.LogLine{Text: lines[len(lines)-1]}); unreadable && c.now().Sub(last.Time) < diskErrorLasts {
+	if last := etcdlog.Parse(nodeops.LogLine{Text: lines[len(lines)-1]}); unreadable && c.now().Sub(last.Time) < diskErrorLasts {
 		sure = etcdops.Likely
 	}
 	for _, text := range lines[max(0, len(lines)-maxEvidence):] {

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // checkService reads who or what ended an etcd that did not end itself.
@@ -60,9 +61,9 @@ func checkPod(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum, c *n
 	switch {
 	case u.Missing:
 		checkMissing(causes, f, quorum, c)
-	case u.State == etcdops.ServiceStopped:
+	case u.State == nodeops.ServiceStopped:
 		causes.addOwnFact(c, "stopped-by-supervisor", "manifest", etcdops.Certain, "unit", "", describeService(u))
-	case u.Result == etcdops.ResultSupervisorDown:
+	case u.Result == nodeops.ResultSupervisorDown:
 		causes.add(finding{
 			cause: "stopped-by-supervisor", node: c.facts.Node, confidence: etcdops.Certain, variant: "kubelet", outside: true,
 			evidence: wordEvidence("unit", c.facts.Node, describeService(u)),
@@ -94,7 +95,7 @@ func checkMissing(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum, 
 
 func lacksKubernetesDir(f etcdops.Facts, node string) bool {
 	plane, _ := f.ControlPlane.Node(node)
-	return f.Platform() == etcdops.PlatformKubeadm && plane.LacksDirectory()
+	return f.Platform() == nodeops.PlatformKubeadm && plane.LacksDirectory()
 }
 
 // newMachine chooses the words about a machine without etcd: who lets it join, and what has to
@@ -116,7 +117,7 @@ func newMachine(f etcdops.Facts, quorum etcdops.Quorum, c *nodeCase) string {
 // heldByRun reports whether a run of novatui that did not end keeps the service down: in
 // the way that only it uses, or in another one on a node where runs have worked. One that
 // ends lets it go.
-func heldByRun(f etcdops.Facts, n etcdops.NodeFacts) bool {
+func heldByRun(f etcdops.Facts, n nodeops.NodeFacts) bool {
 	if n.Service.HeldByUs {
 		return !f.HeldByGone(n)
 	}
@@ -125,7 +126,7 @@ func heldByRun(f etcdops.Facts, n etcdops.NodeFacts) bool {
 
 // asideByRun is where the run that keeps a unit down has set the data aside, empty where
 // it has not come so far. What a run sets aside and its folder on the node have one tag.
-func asideByRun(f etcdops.Facts, n etcdops.NodeFacts) string {
+func asideByRun(f etcdops.Facts, n nodeops.NodeFacts) string {
 	if !heldByRun(f, n) || len(n.Runs) == 0 {
 		return ""
 	}
@@ -141,24 +142,24 @@ func asideByRun(f etcdops.Facts, n etcdops.NodeFacts) string {
 func checkEnd(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
 	u := c.facts.Service
 	switch {
-	case u.Result == etcdops.ResultOutOfMemory || causes.list.has(c.facts.Node, "oom-killed"):
+	case u.Result == nodeops.ResultOutOfMemory || causes.list.has(c.facts.Node, "oom-killed"):
 	case c.wasRebooted():
 		causes.addOwnFact(c, "host-crash", "", etcdops.Likely, "unit", "",
 			msg.M("evidence.rebooted", "seconds", c.facts.Host.UptimeSeconds, "service", describeService(u)))
-	case u.State == etcdops.ServiceStopped && endedCleanly(u):
+	case u.State == nodeops.ServiceStopped && endedCleanly(u):
 		causes.addOwnFact(c, "stopped-by-supervisor", "", etcdops.Certain, "unit", "", describeService(u))
 		if run := c.findStoppingRun(f.Stops).Run; run != "" {
 			blameRun(causes, c.facts, run)
 		}
 	case killed(u):
 		causes.addOwnFact(c, "unknown", "killed", etcdops.Likely, "unit", "", describeService(u))
-	case u.State == etcdops.ServiceStopping && causes.list.has(c.facts.Node, "stopped-by-supervisor"): // A restart logs the same.
+	case u.State == nodeops.ServiceStopping && causes.list.has(c.facts.Node, "stopped-by-supervisor"): // A restart logs the same.
 		causes.say(causes.find(c.facts.Node, "stopped-by-supervisor"), "signal", "", "")
 	}
 }
 
 // blameRun says that a run has stopped a member. Its name is the first evidence, which no screen cuts off.
-func blameRun(causes *causeBuilder, n etcdops.NodeFacts, run string) {
+func blameRun(causes *causeBuilder, n nodeops.NodeFacts, run string) {
 	cause := causes.find(n.Node, "stopped-by-supervisor")
 	causes.say(cause, "run", run, "")
 	cause.Evidence = slices.Insert(cause.Evidence, 0, wordEvidence("unit", n.Node, msg.M("evidence.stopped-by-run", "run", run, "empty", n.LacksLog())))
@@ -191,23 +192,23 @@ func (c *nodeCase) findStoppingRun(stops []etcdops.RunStop) etcdops.RunStop {
 }
 
 // suspended reports whether the service's own process was stopped by a signal.
-func suspended(n etcdops.NodeFacts) bool {
-	return slices.ContainsFunc(n.Running, func(p etcdops.ProcessFacts) bool {
+func suspended(n nodeops.NodeFacts) bool {
+	return slices.ContainsFunc(n.Running, func(p nodeops.ProcessFacts) bool {
 		return p.StoppedState && (n.Service.MainPID == 0 || p.PID == n.Service.MainPID)
 	})
 }
 
 // endedCleanly reports whether a service that is stopped was asked to: an end by SIGTERM
 // counts as success (systemd.service, SuccessExitStatus=).
-func endedCleanly(u etcdops.ServiceFacts) bool {
+func endedCleanly(u nodeops.ServiceFacts) bool {
 	if u.ExitCode == "killed" || u.ExitCode == "dumped" {
-		return u.ExitStatus == 15 || u.ExitStatus == 2 || u.Result == etcdops.ResultSuccess
+		return u.ExitStatus == 15 || u.ExitStatus == 2 || u.Result == nodeops.ResultSuccess
 	}
-	return u.ExitStatus == 0 && (u.Result == etcdops.ResultSuccess || u.Result == "")
+	return u.ExitStatus == 0 && (u.Result == nodeops.ResultSuccess || u.Result == "")
 }
 
 // killed reports whether the service's process was ended by SIGKILL from outside.
-func killed(u etcdops.ServiceFacts) bool { return u.ExitCode == "killed" && u.ExitStatus == 9 }
+func killed(u nodeops.ServiceFacts) bool { return u.ExitCode == "killed" && u.ExitStatus == 9 }
 
 // wasRebooted reports whether the host booted after etcd's last words, which
 // were no farewell, and etcd was not started since.
@@ -229,12 +230,12 @@ func saidFarewell(r *run) bool {
 }
 
 // describeHeld is describeService for a service that is held down.
-func describeHeld(u etcdops.ServiceFacts) msg.Msg {
+func describeHeld(u nodeops.ServiceFacts) msg.Msg {
 	return msg.M("evidence.held", "service", describeService(u), "enabled", u.Enabled, "run", u.HeldBy)
 }
 
 // describeService returns what the platform says of a service, as evidence. The platform's own values are not translated.
-func describeService(u etcdops.ServiceFacts) msg.Msg {
+func describeService(u nodeops.ServiceFacts) msg.Msg {
 	return msg.M("evidence.service", "name", u.Name, "state", u.Words(), "result", u.Result,
 		"code", u.ExitCode, "status", u.ExitStatus, "restarts", max(0, u.Restarts), "seconds", max(0, u.SinceSeconds))
 }

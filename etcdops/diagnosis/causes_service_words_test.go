@@ -4,11 +4,11 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func TestServiceEvidenceIsTranslatedOnlyForScreens(t *testing.T) {
-	e := wordEvidence("unit", "m1", describeHeld(etcdops.ServiceFacts{
+	e := wordEvidence("unit", "m1", describeHeld(nodeops.ServiceFacts{
 		Name: "etcd.service", Active: "inactive", Sub: "dead", Result: "success", ExitCode: "killed", ExitStatus: 15, Restarts: 2, SinceSeconds: -1, HeldBy: "r1",
 	}))
 	if want := "etcd.service: inactive (dead), result success, last exit killed 15, 2 restarts, held by run r1"; e.Text != want {

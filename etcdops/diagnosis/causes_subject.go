@@ -13,6 +13,8 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 // A log line is a report of one node at an earlier moment. This file finds the node that it is about, and compares it with
@@ -68,7 +70,7 @@ func peerOf(f etcdops.Facts, l etcdlog.Line, self string) string {
 		return ""
 	}
 	host := at.Addr().Unmap().String()
-	nodes := selectNodes(f, func(n etcdops.NodeFacts) bool {
+	nodes := selectNodes(f, func(n nodeops.NodeFacts) bool {
 		return n.Node != self && (n.Address == host || slices.Contains(hostsOf(n.Env.PeerURLs()), host))
 	})
 	if len(nodes) != 1 {
@@ -93,7 +95,7 @@ func weighLine(view clusterView, e finding, l etcdlog.Line) (left finding, holds
 	case "cluster-id-mismatch": // Both sides log it.
 		return e, view.cluster.id == "" || !sameID(n.Endpoint.ClusterID, view.cluster.id)
 	case "port-in-use":
-		if _, port := findListenAddress(l); slices.ContainsFunc(n.Ports, func(p etcdops.PortFact) bool { return p.Port == port && !p.Listening }) {
+		if _, port := findListenAddress(l); slices.ContainsFunc(n.Ports, func(p etcdconf.PortFact) bool { return p.Port == port && !p.Listening }) {
 			e.confidence, e.variant, e.detail = etcdops.Possible, "past", strconv.Itoa(port)
 		}
 	case addressAbsent:
@@ -148,14 +150,14 @@ func (c *nodeCase) hasMeasuredClock() bool {
 	return c.facts.Reachable && c.facts.Host.SkewErrorMillis >= 0
 }
 
-func isInDate(c etcdops.CertFacts, at time.Time) bool {
+func isInDate(c nodeops.CertFacts, at time.Time) bool {
 	return !at.Before(c.NotBefore) && !at.After(c.NotAfter)
 }
 
 // hasMeasuredCerts reports whether a member's peer certificate was read, and every other one that etcd uses.
 func hasMeasuredCerts(c *nodeCase) bool {
-	return slices.ContainsFunc(c.facts.Certs, func(cert etcdops.CertFacts) bool { return cert.Use == "peer" }) &&
-		all(c.facts.Certs, func(cert etcdops.CertFacts) bool {
+	return slices.ContainsFunc(c.facts.Certs, func(cert nodeops.CertFacts) bool { return cert.Use == "peer" }) &&
+		all(c.facts.Certs, func(cert nodeops.CertFacts) bool {
 			return !pki.OfMember(cert) || cert.Error == "" && !cert.NotAfter.IsZero()
 		})
 }

@@ -6,23 +6,24 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
-const renew = etcdops.ProcedureRenew
+const renew = nodeops.ProcedureRenew
 
 // ends gives a node certificates that end so long after the facts, below an authority that ends
 // at another time.
-func ends(f *etcdops.Facts, i int, leaf, authority time.Duration) *etcdops.NodeFacts {
+func ends(f *etcdops.Facts, i int, leaf, authority time.Duration) *nodeops.NodeFacts {
 	n, at := &f.Nodes[i-1], f.CollectedAt
 	n.Certs = nil
 	for _, use := range []string{"server", "peer", "client"} {
-		n.Certs = append(n.Certs, etcdops.CertFacts{
+		n.Certs = append(n.Certs, nodeops.CertFacts{
 			Use: use, Path: "/ssl/" + use + ".pem", Key: "/ssl/" + use + "-key.pem",
 			NotBefore: at.Add(leaf).AddDate(-1, 0, 0), NotAfter: at.Add(leaf), SANs: []string{fmt.Sprint("10.0.0.", i)},
 		})
 	}
 	for _, use := range []string{"ca", "peer-ca", "client-ca"} {
-		n.Certs = append(n.Certs, etcdops.CertFacts{Use: use, Path: "/ssl/ca.pem", NotBefore: at.AddDate(-9, 0, 0), NotAfter: at.Add(authority)})
+		n.Certs = append(n.Certs, nodeops.CertFacts{Use: use, Path: "/ssl/ca.pem", NotBefore: at.AddDate(-9, 0, 0), NotAfter: at.Add(authority)})
 	}
 	return n
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func saysOfPeer(peer int, message, problem string) string {
@@ -20,8 +21,8 @@ func saysRejected(endpoint string, peer int, problem string) string {
 }
 
 // certify gives a node a peer certificate for the address of a node, which ends some time after the facts.
-func certify(n *etcdops.NodeFacts, owner int, left time.Duration) *etcdops.NodeFacts {
-	n.Certs = []etcdops.CertFacts{{
+func certify(n *nodeops.NodeFacts, owner int, left time.Duration) *nodeops.NodeFacts {
+	n.Certs = []nodeops.CertFacts{{
 		Path: "/p.pem", Use: "peer", SANs: []string{fmt.Sprintf("10.0.0.%d", owner)}, NotBefore: when.AddDate(-1, 0, 0), NotAfter: when.Add(left),
 	}}
 	return n
@@ -202,14 +203,14 @@ func TestStrangersHandshakeIsNoFault(t *testing.T) {
 
 func TestDiskErrorHoldsBackRejoin(t *testing.T) {
 	for _, c := range []struct {
-		breakIt func(*etcdops.Facts, int) *etcdops.NodeFacts
+		breakIt func(*etcdops.Facts, int) *nodeops.NodeFacts
 		age     time.Duration
 		chains  string
-		want    etcdops.Procedure
+		want    nodeops.Procedure
 	}{
-		{badDB, time.Hour, "disk-error@2 db-corrupt@2<disk-error@2", etcdops.ProcedureFixCause},
-		{badDB, 72 * time.Hour, "db-corrupt@2 disk-error@2?", etcdops.ProcedureRejoin},
-		{stopped, time.Hour, "stopped-by-supervisor@2 disk-error@2?", etcdops.ProcedureRestart},
+		{badDB, time.Hour, "disk-error@2 db-corrupt@2<disk-error@2", nodeops.ProcedureFixCause},
+		{badDB, 72 * time.Hour, "db-corrupt@2 disk-error@2?", nodeops.ProcedureRejoin},
+		{stopped, time.Hour, "stopped-by-supervisor@2 disk-error@2?", nodeops.ProcedureRestart},
 	} {
 		// journalctl's short-iso has a colon in its zone only in newer versions.
 		for _, layout := range []string{"2006-01-02T15:04:05-0700", "2006-01-02T15:04:05-07:00"} {

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/diagnosis/explain"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 const (
@@ -91,21 +92,21 @@ func TestDiagnoseDefects(t *testing.T) {
 		name, line, version string
 		members             int
 		cause               string
-		procedure           etcdops.Procedure
+		procedure           nodeops.Procedure
 		says                string
 	}{
-		{"torn log of the only member", tornLog, "3.5.6", 1, "known-bug", etcdops.ProcedureFixCause, "Since 3.5.7"},
-		{"torn log of one of three", tornLog, "3.5.6", 3, "known-bug", etcdops.ProcedureFixCause, "Since 3.5.7"},
-		{"record of 10 MB", largeRecord, "3.4.30", 1, "wal-corrupt", etcdops.ProcedureNone, "on the copy"},
-		{"promotions that 3.5 did not keep", tooManyLearn, "3.6.4", 3, "known-bug", etcdops.ProcedureFixCause, "3.5.26"},
-		{"raft's snapshot ahead, only member", snapMissing, "3.7.3", 1, "snap-missing", etcdops.ProcedureNone, "novatui plan restore --snapshot"},
-		{"index behind, one of three", snapMissing, "3.5.4", 3, "snap-missing", etcdops.ProcedureRejoin, "3.5.5 prevents this"},
+		{"torn log of the only member", tornLog, "3.5.6", 1, "known-bug", nodeops.ProcedureFixCause, "Since 3.5.7"},
+		{"torn log of one of three", tornLog, "3.5.6", 3, "known-bug", nodeops.ProcedureFixCause, "Since 3.5.7"},
+		{"record of 10 MB", largeRecord, "3.4.30", 1, "wal-corrupt", nodeops.ProcedureNone, "on the copy"},
+		{"promotions that 3.5 did not keep", tooManyLearn, "3.6.4", 3, "known-bug", nodeops.ProcedureFixCause, "3.5.26"},
+		{"raft's snapshot ahead, only member", snapMissing, "3.7.3", 1, "snap-missing", nodeops.ProcedureNone, "novatui plan restore --snapshot"},
+		{"index behind, one of three", snapMissing, "3.5.4", 3, "snap-missing", nodeops.ProcedureRejoin, "3.5.5 prevents this"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			f := diagnosis.Cluster(c.members)
 			n := diagnosis.Crashing(&f, min(c.members, 2))
 			n.Versions.Etcd = c.version
-			n.Journal = []etcdops.LogLine{{N: 1, Text: c.line}}
+			n.Journal = []nodeops.LogLine{{N: 1, Text: c.line}}
 			v := diagnosis.Diagnose(f)
 			p := msg.New("en")
 			text := p.S(v.Recommended.Why)

@@ -22,6 +22,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
@@ -98,7 +99,7 @@ func findClusterState(view clusterView, seats seatList) etcdops.ClusterState {
 		return etcdops.ClusterQuorumLost
 	}
 	for _, s := range seats {
-		if s.State != etcdops.StateHealthy && s.State != etcdops.StateLearner && s.State != etcdops.StateNoEtcd {
+		if s.State != nodeops.StateHealthy && s.State != nodeops.StateLearner && s.State != nodeops.StateNoEtcd {
 			return etcdops.ClusterDegraded
 		}
 	}
@@ -124,10 +125,10 @@ func findDataState(f etcdops.Facts, data dataComparison, v etcdops.Verdict) etcd
 }
 
 // unjudged is the verdict on a cluster whose etcd novatui cannot see: none.
-func unjudged(f etcdops.Facts, p etcdops.Platform) etcdops.Verdict {
+func unjudged(f etcdops.Facts, p nodeops.Platform) etcdops.Verdict {
 	v := etcdops.Verdict{
 		State: etcdops.ClusterUnknown, Headline: p.Message(), Kubernetes: planecheck.Unknown(f),
-		Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureNone, Unsafe: true, Why: msg.M("platform.check")},
+		Recommended: etcdops.Recommendation{Procedure: nodeops.ProcedureNone, Unsafe: true, Why: msg.M("platform.check")},
 	}
 	if layout := p.Traits().Distro; layout != nil {
 		v.Headline = describeDatastore(f, layout)
@@ -136,7 +137,7 @@ func unjudged(f etcdops.Facts, p etcdops.Platform) etcdops.Verdict {
 		v.Recommended.Why = msg.M("platform.look", "command", look[0])
 	}
 	for _, n := range f.Nodes {
-		m := etcdops.MemberVerdict{Member: etcdops.Member{Node: n.Node}, Node: n.Node, State: etcdops.StateUnknown, Lag: -1, Why: msg.M("platform.member")}
+		m := etcdops.MemberVerdict{Member: nodeops.Member{Node: n.Node}, Node: n.Node, State: nodeops.StateUnknown, Lag: -1, Why: msg.M("platform.member")}
 		if !n.Reachable {
 			m.Why = n.WhyNot()
 		}
@@ -148,9 +149,9 @@ func unjudged(f etcdops.Facts, p etcdops.Platform) etcdops.Verdict {
 // judgeBlank is the verdict on nodes without a configured etcd. They may just be the wrong ones, so the cluster's state is
 // unknown; the guards of a rebuild compare them with the backup.
 func judgeBlank(f etcdops.Facts) etcdops.Verdict {
-	v := unjudged(f, etcdops.PlatformNone)
+	v := unjudged(f, nodeops.PlatformNone)
 	v.Headline = msg.M("diagnosis.head.blank")
-	v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureRebuild, Why: msg.M("diagnosis.rec.blank")}
+	v.Recommended = etcdops.Recommendation{Procedure: nodeops.ProcedureRebuild, Why: msg.M("diagnosis.rec.blank")}
 	if f.FullBackup != "" {
 		v.Recommended.Snapshot, v.Recommended.Why = nodepath.Join(etcdops.LocalNode, f.FullBackup), msg.M("diagnosis.rec.blank-backup", "path", f.FullBackup)
 	}
@@ -159,11 +160,11 @@ func judgeBlank(f etcdops.Facts) etcdops.Verdict {
 	}
 	for i, n := range f.Nodes {
 		if v.Recommended.Nodes = append(v.Recommended.Nodes, n.Node); n.Reachable {
-			v.Members[i].State, v.Members[i].Why = etcdops.StateNoEtcd, msg.M("diagnosis.member.blank")
+			v.Members[i].State, v.Members[i].Why = nodeops.StateNoEtcd, msg.M("diagnosis.member.blank")
 		}
 		if n.Unconfigured() {
 			v.Headline = msg.M("diagnosis.head.packaged")
-			v.Members[i].State, v.Members[i].Why = etcdops.StateUnknown, msg.M("diagnosis.member.packaged")
+			v.Members[i].State, v.Members[i].Why = nodeops.StateUnknown, msg.M("diagnosis.member.packaged")
 		}
 	}
 	return v

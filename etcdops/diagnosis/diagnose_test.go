@@ -8,6 +8,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 // The tests judge a cluster whose members are etcd1 … etcdN on master-1 …
@@ -20,7 +22,7 @@ var when = time.Date(2026, 11, 3, 14, 3, 20, 0, time.UTC)
 
 func cluster(n int) etcdops.Facts {
 	f := etcdops.Facts{
-		Config:      etcdops.Config{Cluster: "nova-prod", Unit: "etcd.service"},
+		Config:      nodeops.Config{Cluster: "nova-prod", Unit: "etcd.service"},
 		CollectedAt: when, MembersFrom: "linearizable", HashRevision: 301117,
 	}
 	var initial []string
@@ -31,33 +33,33 @@ func cluster(n int) etcdops.Facts {
 		node, name := fmt.Sprintf("master-%d", i), fmt.Sprintf("etcd%d", i)
 		peer, client := fmt.Sprintf("https://10.0.0.%d:2380", i), fmt.Sprintf("https://10.0.0.%d:2379", i)
 		id := fmt.Sprintf("%x", 0xa000+i)
-		f.Members = append(f.Members, etcdops.Member{
+		f.Members = append(f.Members, nodeops.Member{
 			ID: id, Name: name, PeerURLs: []string{peer}, ClientURLs: []string{client}, Node: node,
 		})
-		f.Nodes = append(f.Nodes, etcdops.NodeFacts{
+		f.Nodes = append(f.Nodes, nodeops.NodeFacts{
 			Node: node, Address: fmt.Sprintf("10.0.0.%d", i), Reachable: true,
-			Host: etcdops.HostFacts{Hostname: node, UptimeSeconds: 900000},
-			Service: etcdops.ServiceFacts{
-				Name: "etcd.service", State: etcdops.ServiceRunning, Active: "active", Sub: "running", Result: "success",
+			Host: nodeops.HostFacts{Hostname: node, UptimeSeconds: 900000},
+			Service: nodeops.ServiceFacts{
+				Name: "etcd.service", State: nodeops.ServiceRunning, Active: "active", Sub: "running", Result: "success",
 				Enabled: "enabled", MainPID: 1000 + i, SinceSeconds: 86400, User: "etcd",
 			},
-			Ports: []etcdops.PortFact{
+			Ports: []etcdconf.PortFact{
 				{Port: 2379, Use: "client", Listening: true, PID: 1000 + i, Process: "etcd"},
 				{Port: 2380, Use: "peer", Listening: true, PID: 1000 + i, Process: "etcd"},
 			},
-			Env: etcdops.EnvFacts{Path: "/etc/etcd.env", Exists: true, Values: map[string]string{
+			Env: etcdconf.EnvFacts{Path: "/etc/etcd.env", Exists: true, Values: map[string]string{
 				"ETCD_NAME": name, "ETCD_DATA_DIR": "/var/lib/etcd", "ETCD_INITIAL_ADVERTISE_PEER_URLS": peer,
 				"ETCD_ADVERTISE_CLIENT_URLS": client, "ETCD_INITIAL_CLUSTER": strings.Join(initial, ","),
 				"ETCD_INITIAL_CLUSTER_STATE": "existing", "ETCD_INITIAL_CLUSTER_TOKEN": "nova",
 			}},
-			Data: etcdops.DirFacts{
+			Data: nodeops.DirFacts{
 				Path: "/var/lib/etcd", Exists: true, Owner: "etcd", Group: "etcd", Mode: "0700",
 				HasMember: true, HasDB: true, DBBytes: 150 << 20, HasWAL: true,
 				FreeBytes: 40 << 30, TotalBytes: 80 << 30, FreeInodes: 1 << 20,
 			},
-			WAL:     etcdops.DirFacts{Path: "/var/lib/etcd/member/wal", Exists: true, HasWAL: true, FreeBytes: 40 << 30, TotalBytes: 80 << 30, FreeInodes: 1 << 20},
-			Running: []etcdops.ProcessFacts{{PID: 1000 + i, Argv: []string{"/opt/etcd/etcd"}}},
-			Endpoint: etcdops.EndpointFacts{
+			WAL:     nodeops.DirFacts{Path: "/var/lib/etcd/member/wal", Exists: true, HasWAL: true, FreeBytes: 40 << 30, TotalBytes: 80 << 30, FreeInodes: 1 << 20},
+			Running: []nodeops.ProcessFacts{{PID: 1000 + i, Argv: []string{"/opt/etcd/etcd"}}},
+			Endpoint: nodeops.EndpointFacts{
 				ClientURL: client, Asked: true, Answers: true, Healthy: true, ClusterID: theCluster, MemberID: id,
 				Version: "3.7.3", LeaderID: "a001", RaftTerm: 5, RaftIndex: 376222, Applied: 376222,
 				Revision: 301117, Hash: "c0ffee", CompactRevision: 300000, OwnMembers: f.Members,
@@ -71,49 +73,49 @@ func cluster(n int) etcdops.Facts {
 }
 
 // silent takes the answers of a node's etcd away.
-func silent(f *etcdops.Facts, i int) *etcdops.NodeFacts {
+func silent(f *etcdops.Facts, i int) *nodeops.NodeFacts {
 	n := &f.Nodes[i-1]
-	n.Endpoint = etcdops.EndpointFacts{ClientURL: n.Endpoint.ClientURL, Asked: true, Error: "context deadline exceeded"}
+	n.Endpoint = nodeops.EndpointFacts{ClientURL: n.Endpoint.ClientURL, Asked: true, Error: "context deadline exceeded"}
 	return n
 }
 
 // down makes a unit look ended; the process is gone and its ports are free.
-func down(f *etcdops.Facts, i int, state etcdops.ServiceState, result, code string, status, restarts int) *etcdops.NodeFacts {
+func down(f *etcdops.Facts, i int, state nodeops.ServiceState, result, code string, status, restarts int) *nodeops.NodeFacts {
 	n := silent(f, i)
 	n.Service.State, n.Service.Active, n.Service.Sub, n.Service.Result = state, string(state), "", result
 	n.Service.ExitCode, n.Service.ExitStatus, n.Service.Restarts, n.Service.MainPID = code, status, restarts, 0
 	n.Running = nil
 	for k := range n.Ports {
-		n.Ports[k] = etcdops.PortFact{Port: n.Ports[k].Port, Use: n.Ports[k].Use}
+		n.Ports[k] = etcdconf.PortFact{Port: n.Ports[k].Port, Use: n.Ports[k].Use}
 	}
 	return n
 }
 
-func stopped(f *etcdops.Facts, i int) *etcdops.NodeFacts {
-	return down(f, i, etcdops.ServiceStopped, "success", "killed", 15, 0)
+func stopped(f *etcdops.Facts, i int) *nodeops.NodeFacts {
+	return down(f, i, nodeops.ServiceStopped, "success", "killed", 15, 0)
 }
 
 // mask makes the unit of a node look stopped and masked after a failure.
-func mask(n *etcdops.NodeFacts) {
-	n.Service.Held, n.Service.Enabled, n.Service.State = true, "masked", etcdops.ServiceStopped
+func mask(n *nodeops.NodeFacts) {
+	n.Service.Held, n.Service.Enabled, n.Service.State = true, "masked", nodeops.ServiceStopped
 }
 
 // held makes it look as if an unfinished run kept etcd of a node down.
-func held(n *etcdops.NodeFacts) *etcdops.NodeFacts {
+func held(n *nodeops.NodeFacts) *nodeops.NodeFacts {
 	n.Service.Held, n.Service.HeldByUs = true, true
 	n.Runs = []string{"/var/lib/novatui/20261103-140000"}
 	return n
 }
 
-func crashing(f *etcdops.Facts, i int) *etcdops.NodeFacts {
-	return down(f, i, etcdops.ServiceRetrying, "exit-code", "exited", 2, 14)
+func crashing(f *etcdops.Facts, i int) *nodeops.NodeFacts {
+	return down(f, i, nodeops.ServiceRetrying, "exit-code", "exited", 2, 14)
 }
 
-func killLooped(f *etcdops.Facts, i int) *etcdops.NodeFacts {
-	return down(f, i, etcdops.ServiceFailed, "start-limit-hit", "killed", 9, 5)
+func killLooped(f *etcdops.Facts, i int) *nodeops.NodeFacts {
+	return down(f, i, nodeops.ServiceFailed, "start-limit-hit", "killed", 9, 5)
 }
 
-func hung(f *etcdops.Facts, i int) *etcdops.NodeFacts {
+func hung(f *etcdops.Facts, i int) *nodeops.NodeFacts {
 	n := silent(f, i)
 	n.Running[0].StoppedState = true
 	return n
@@ -121,7 +123,7 @@ func hung(f *etcdops.Facts, i int) *etcdops.NodeFacts {
 
 func unreachable(f *etcdops.Facts, i int) {
 	n := f.Nodes[i-1]
-	f.Nodes[i-1] = etcdops.NodeFacts{Node: n.Node, Address: n.Address, ErrorKind: "unreachable", Error: "dial tcp: i/o timeout"}
+	f.Nodes[i-1] = nodeops.NodeFacts{Node: n.Node, Address: n.Address, ErrorKind: "unreachable", Error: "dial tcp: i/o timeout"}
 }
 
 // noLeader makes the endpoints that still answer look as without quorum.
@@ -137,16 +139,16 @@ func noLeader(f *etcdops.Facts) {
 }
 
 // empty takes a node's data away.
-func empty(n *etcdops.NodeFacts) {
+func empty(n *nodeops.NodeFacts) {
 	n.Data.HasMember, n.Data.HasDB, n.Data.HasWAL, n.Data.DBBytes, n.Data.Empty = false, false, false, 0, true
 	n.WAL.HasWAL, n.WAL.Exists = false, false
 }
 
 // journal gives a node log lines of one process, one a second.
-func journal(n *etcdops.NodeFacts, pid int, lines ...string) {
+func journal(n *nodeops.NodeFacts, pid int, lines ...string) {
 	from := len(n.Journal)
 	for i, text := range lines {
-		n.Journal = append(n.Journal, etcdops.LogLine{
+		n.Journal = append(n.Journal, nodeops.LogLine{
 			N: from + i + 1, Time: when.Add(time.Duration(from+i-600) * time.Second), PID: pid, Unit: "etcd", Text: text,
 		})
 	}
@@ -170,25 +172,25 @@ const (
 )
 
 // endsAt is a member whose log on the disk ends with an entry.
-func endsAt(n *etcdops.NodeFacts, cluster string, term, index uint64) {
-	n.Log = etcdops.LogFacts{Term: term, Index: index, Commit: index, ClusterID: cluster}
+func endsAt(n *nodeops.NodeFacts, cluster string, term, index uint64) {
+	n.Log = nodeops.LogFacts{Term: term, Index: index, Commit: index, ClusterID: cluster}
 }
 
 // badDB breaks the database of a member, and so on.
-func badDB(f *etcdops.Facts, i int) *etcdops.NodeFacts {
+func badDB(f *etcdops.Facts, i int) *nodeops.NodeFacts {
 	n := crashing(f, i)
 	journal(n, 2000+i, saysRunning, saysBadDB, "panic: failed to open database")
 	return n
 }
 
-func badWAL(f *etcdops.Facts, i int) *etcdops.NodeFacts {
+func badWAL(f *etcdops.Facts, i int) *nodeops.NodeFacts {
 	n := crashing(f, i)
 	n.Service.ExitStatus = 1
 	journal(n, 2000+i, saysRunning, saysBadWAL)
 	return n
 }
 
-func wiped(f *etcdops.Facts, i int) *etcdops.NodeFacts {
+func wiped(f *etcdops.Facts, i int) *nodeops.NodeFacts {
 	n := crashing(f, i)
 	n.Service.ExitStatus = 1
 	n.Env.Values["ETCD_INITIAL_CLUSTER_STATE"] = "new"
@@ -197,13 +199,13 @@ func wiped(f *etcdops.Facts, i int) *etcdops.NodeFacts {
 	return n
 }
 
-func staleData(f *etcdops.Facts, i int) *etcdops.NodeFacts {
+func staleData(f *etcdops.Facts, i int) *nodeops.NodeFacts {
 	n := crashing(f, i)
 	journal(n, 2000+i, saysRunning, saysElection, saysLostLog, "", "goroutine 120 [running]:")
 	return n
 }
 
-func weird(f *etcdops.Facts, i int) *etcdops.NodeFacts {
+func weird(f *etcdops.Facts, i int) *nodeops.NodeFacts {
 	n := crashing(f, i)
 	n.Service.ExitStatus = 1
 	journal(n, 2000+i, saysRunning, saysWeird)
@@ -216,7 +218,7 @@ type verdictCase struct {
 	state etcdops.ClusterState
 	// cause is the best cause, "ID node"; empty where there is none.
 	cause     string
-	procedure etcdops.Procedure
+	procedure nodeops.Procedure
 	nodes     string
 	unsafe    bool
 }

@@ -12,10 +12,11 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // servers returns n servers of a distribution, of which the first has no join option, broken by breakIt.
-func servers(p etcdops.Platform, n int, breakIt func(f *etcdops.Facts)) func() etcdops.Facts {
+func servers(p nodeops.Platform, n int, breakIt func(f *etcdops.Facts)) func() etcdops.Facts {
 	layout := p.Traits().Distro
 	return brokenBy(n, func(f *etcdops.Facts) {
 		for i := range f.Nodes {
@@ -25,7 +26,7 @@ func servers(p etcdops.Platform, n int, breakIt func(f *etcdops.Facts)) func() e
 				Unit: layout.Unit, DataDir: layout.DataDir, ConfigFile: layout.ConfigFile, Datastore: distro.DatastoreEtcd,
 				NodeName: node.Node, NodeIP: node.Address, TokenHash: "aaaaaaaaaaaa",
 			}
-			node.Certs = []etcdops.CertFacts{{Use: "peer-ca", KeyIDs: []string{"ca"}}}
+			node.Certs = []nodeops.CertFacts{{Use: "peer-ca", KeyIDs: []string{"ca"}}}
 			if i > 0 {
 				set(node, layout.JoinOption, "value")
 			}
@@ -39,7 +40,7 @@ func servers(p etcdops.Platform, n int, breakIt func(f *etcdops.Facts)) func() e
 	})
 }
 
-func set(n *etcdops.NodeFacts, name, value string) *etcdops.NodeFacts {
+func set(n *nodeops.NodeFacts, name, value string) *nodeops.NodeFacts {
 	n.Distro.Settings = append(n.Distro.Settings, distro.Setting{Name: name, Value: value, Origin: distro.OriginConfig, File: n.Distro.ConfigFile})
 	return n
 }
@@ -62,22 +63,22 @@ func stopAll(f *etcdops.Facts) {
 }
 
 func stopUnitOnly(f *etcdops.Facts) {
-	f.Nodes[1].Service = etcdops.ServiceFacts{Name: f.Nodes[1].Service.Name, State: etcdops.ServiceStopped}
+	f.Nodes[1].Service = nodeops.ServiceFacts{Name: f.Nodes[1].Service.Name, State: nodeops.ServiceStopped}
 }
 
 func raiseNoSpace(f *etcdops.Facts) { f.Nodes[1].Endpoint.Alarms = []string{"NOSPACE"} }
 
 const (
-	k3s  = etcdops.PlatformK3s
-	rke2 = etcdops.PlatformRKE2
-	k0s  = etcdops.PlatformK0s
+	k3s  = nodeops.PlatformK3s
+	rke2 = nodeops.PlatformRKE2
+	k0s  = nodeops.PlatformK0s
 )
 
 var distroCases = []verdictCase{
 	{"healthy", servers(k3s, 3, func(*etcdops.Facts) {}), healthy, "", none, "", false},
 	{"agents are no members", servers(k3s, 3, func(f *etcdops.Facts) {
 		for _, name := range []string{"agent-1", "agent-2"} {
-			f.Nodes = append(f.Nodes, etcdops.NodeFacts{
+			f.Nodes = append(f.Nodes, nodeops.NodeFacts{
 				Node: name, Reachable: true, Platform: k3s, Service: f.Nodes[0].Service, Distro: distro.Facts{Unit: "k3s-agent.service", Agent: true},
 			})
 		}
@@ -99,7 +100,7 @@ var distroCases = []verdictCase{
 		healthy, causeAddressChanged + " master-1", fixCause, "master-1", false},
 	{"a new address, and the old one in the config", servers(k0s, 3, func(f *etcdops.Facts) {
 		n := set(silent(f, 2), distro.K0s.AddressOption, "10.0.0.2")
-		n.Host.Addresses = []etcdops.AddressFacts{{IP: "10.0.0.9", Bits: 24}}
+		n.Host.Addresses = []nodeops.AddressFacts{{IP: "10.0.0.9", Bits: 24}}
 		n.Env.Values["ETCD_LISTEN_PEER_URLS"] = n.Env.PeerURLs()[0]
 	}), degraded, causeAddressChanged + " master-2", fixCause, "master-2", false},
 	{"an inferred address is no evidence", servers(k3s, 3, func(f *etcdops.Facts) { f.Nodes[0].Distro.NodeIP = "10.0.0.9" }), healthy, "", none, "", false},
@@ -110,7 +111,7 @@ var distroCases = []verdictCase{
 	{"the first server is about to bootstrap", servers(k0s, 3, func(f *etcdops.Facts) { empty(stopped(f, 1)); unlist(f, 1) }),
 		degraded, causeNoJoin + " master-1", rejoin, "master-1", false},
 	{"it has bootstrapped and crashed", servers(k3s, 3, func(f *etcdops.Facts) {
-		crashing(f, 1).ServerLog = []etcdops.LogLine{{Text: `time="2026-11-03T14:03:00Z" level=fatal msg="Error: preparing server: failed to bootstrap ` +
+		crashing(f, 1).ServerLog = []nodeops.LogLine{{Text: `time="2026-11-03T14:03:00Z" level=fatal msg="Error: preparing server: failed to bootstrap ` +
 			`cluster data: failed to reconcile with local datastore: no bootstrap data found in datastore - check server token value and verify datastore integrity"`}}
 	}), degraded, "raft-lost-log master-1", rejoin, "master-1", false},
 	{"it has bootstrapped", servers(k0s, 3, func(f *etcdops.Facts) { alone(f, 1) }), split, causeSecondCluster + " master-1", rejoin, "master-1", false},
@@ -137,7 +138,7 @@ var distroCases = []verdictCase{
 	{"another token", servers(k3s, 3, func(f *etcdops.Facts) { crashing(f, 2).Distro.ConfiguredTokenHash = "bbbbbbbbbbbb" }),
 		degraded, causeTokenMismatch + " master-2", fixCause, "master-2", false},
 	{"the server's own log", servers(k3s, 3, func(f *etcdops.Facts) {
-		crashing(f, 2).ServerLog = []etcdops.LogLine{{Text: `time="2026-11-03T14:03:00Z" level=fatal msg="critical configuration value mismatch between servers"`}}
+		crashing(f, 2).ServerLog = []nodeops.LogLine{{Text: `time="2026-11-03T14:03:00Z" level=fatal msg="critical configuration value mismatch between servers"`}}
 	}), degraded, "bad-config master-2", fixCause, "master-2", false},
 
 	{"a restart defragments", servers(rke2, 3, raiseNoSpace), degraded, "nospace-alarm master-2", restart, "master-2", false},
@@ -155,7 +156,7 @@ func TestDistroAdvice(t *testing.T) {
 	foreign := regexp.MustCompile("`[^`]*(etcdctl|kubeadm|/etc/kubernetes|systemctl \\w+ (etcd|kubelet)|plan (defrag|join|relieve|renew|readdress|remove))|<no value>")
 	// These need a static pod of kubeadm, or settings that a distribution generates.
 	unreachable := []string{"new-machine/", "new-machine/no-quorum", "bad-config/no-manifest", "bad-config/peer-url-old", "stopped-by-supervisor/kubelet"}
-	for _, p := range []etcdops.Platform{k3s, rke2, k0s} {
+	for _, p := range []nodeops.Platform{k3s, rke2, k0s} {
 		view := newClusterView(servers(p, 3, func(*etcdops.Facts) {})())
 		causes := causeBuilder{facts: view.facts, nodes: view.nodes}
 		for id, kind := range logrules.Known().Causes {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/majority"
 )
 
@@ -26,7 +27,7 @@ func noWritesSince(f etcdops.Facts, quorum etcdops.Quorum, seats seatList) time.
 		}
 		u := c.facts.Service
 		switch {
-		case s.State == etcdops.StateNoQuorum:
+		case s.State == nodeops.StateNoQuorum:
 			if at := leaderLost(c); at.After(since) {
 				since = at
 			}
@@ -61,7 +62,7 @@ func leaderLost(c *nodeCase) time.Time {
 }
 
 // operatorTime is a moment of a node's log by the operator's clock.
-func operatorTime(n etcdops.NodeFacts, at time.Time) time.Time {
+func operatorTime(n nodeops.NodeFacts, at time.Time) time.Time {
 	if at.IsZero() || n.Host.SkewErrorMillis < 0 {
 		return at
 	}
@@ -90,7 +91,7 @@ func DownSince(f etcdops.Facts, node string) time.Time {
 }
 
 // firstEnd is the first end of a process that a node's log tells of since one had served.
-func firstEnd(n etcdops.NodeFacts) time.Time {
+func firstEnd(n nodeops.NodeFacts) time.Time {
 	runs := splitRuns(readJournal(n.Journal))
 	for i := len(runs) - 1; i > 0; i-- {
 		if runs[i].served >= 0 {

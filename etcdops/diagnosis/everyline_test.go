@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops/diagnosis/explain"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/logtest"
 )
 
@@ -24,7 +25,7 @@ func TestEveryLineAgrees(t *testing.T) {
 	for _, file := range logtest.MadeFiles(t) {
 		for _, c := range logtest.ReadCases(t, file) {
 			for _, l := range c.Log {
-				in := etcdlog.Parse(etcdops.LogLine{Text: l})
+				in := etcdlog.Parse(nodeops.LogLine{Text: l})
 				if key := in.Level + in.Caller + firstWords(in.Msg+" "+in.Err); !seen[key] {
 					seen[key] = true
 					texts = append(texts, l)
@@ -38,7 +39,7 @@ func TestEveryLineAgrees(t *testing.T) {
 	for _, text := range texts {
 		f.Nodes[1].Journal = nil
 		for i, l := range strings.Split(text, "\n") {
-			f.Nodes[1].Journal = append(f.Nodes[1].Journal, etcdops.LogLine{N: i + 1, Text: l})
+			f.Nodes[1].Journal = append(f.Nodes[1].Journal, nodeops.LogLine{N: i + 1, Text: l})
 		}
 		diagnosis.CaseIDs(logtest.Case{}, &f, 2) // whether that is another cluster no line can say
 		x, err := explain.Texts(explain.Input{Log: []explain.Text{{Name: "log", R: strings.NewReader(text)}}, UnitState: "activating (auto-restart)", Members: 3, Down: 1})

@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // exchange gives each of some nodes, from 1, the data of the next one's member, as Collect sees it:
 // those that run have told the others their names, so that their members are seated where the data
 // are.
 func exchange(f *etcdops.Facts, nodes ...int) {
-	before := append([]etcdops.Member(nil), f.Members...)
+	before := append([]nodeops.Member(nil), f.Members...)
 	for i, at := range nodes {
 		from := before[nodes[(i+1)%len(nodes)]-1]
 		own := before[at-1]

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // The functions here answer single questions by the rules of Diagnose, for guards that
@@ -30,7 +31,7 @@ func DataCauses(v etcdops.Verdict, node string) []etcdops.Cause {
 // of those, the one whose raft log goes further. A member that is known to be of
 // another cluster is not among them, however long its log is.
 func Newest(f etcdops.Facts, members []etcdops.MemberVerdict) []string {
-	var found []etcdops.NodeFacts
+	var found []nodeops.NodeFacts
 	others := LeftOut(f)
 	for _, m := range members {
 		n, ok := f.NodeByName(m.Node)
@@ -38,7 +39,7 @@ func Newest(f etcdops.Facts, members []etcdops.MemberVerdict) []string {
 			found = append(found, n)
 		}
 	}
-	slices.SortStableFunc(found, func(a, b etcdops.NodeFacts) int {
+	slices.SortStableFunc(found, func(a, b nodeops.NodeFacts) int {
 		switch {
 		case a.Endpoint.Answers != b.Endpoint.Answers && a.Endpoint.Answers:
 			return -1
@@ -114,12 +115,12 @@ func LeftOut(f etcdops.Facts) []string {
 	if len(ours) != 1 {
 		return nil
 	}
-	return selectNodes(f, func(n etcdops.NodeFacts) bool { return clusterOn(n) != "" && clusterOn(n) != ours[0] })
+	return selectNodes(f, func(n nodeops.NodeFacts) bool { return clusterOn(n) != "" && clusterOn(n) != ours[0] })
 }
 
 // clusterOn is the id of the cluster that a node's member belongs to, by its own words
 // or else by its log; empty where neither is known.
-func clusterOn(n etcdops.NodeFacts) string {
+func clusterOn(n nodeops.NodeFacts) string {
 	if e := n.Endpoint; (e.Answers || e.PeerAnswers) && e.ClusterID != "" {
 		return plainID(e.ClusterID)
 	}
@@ -148,13 +149,13 @@ func describedCluster(f etcdops.Facts) string {
 
 // OneCluster reports whether the members of two nodes are known to be of one cluster, by their
 // own words or by their logs.
-func OneCluster(a, b etcdops.NodeFacts) bool {
+func OneCluster(a, b nodeops.NodeFacts) bool {
 	id := clusterOn(a)
 	return id != "" && id == clusterOn(b)
 }
 
 // TwoClusters reports whether they are known to be of different ones.
-func TwoClusters(a, b etcdops.NodeFacts) bool {
+func TwoClusters(a, b nodeops.NodeFacts) bool {
 	one, other := clusterOn(a), clusterOn(b)
 	return one != "" && other != "" && one != other
 }

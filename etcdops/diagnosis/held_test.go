@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // TestAnInterruptedRunIsNamed: what novatui itself holds down is not for the operator to
@@ -27,11 +28,11 @@ func TestHeldByARunThatIsGone(t *testing.T) {
 	f := cluster(3)
 	n := held(stopped(&f, 2))
 	n.Service.HeldBy = "20261103-140000-rejoin-ab12"
-	if v := Diagnose(f); v.Recommended.Procedure != etcdops.ProcedureFixCause || v.Recommended.Why.Args["run"] != n.Service.HeldBy {
+	if v := Diagnose(f); v.Recommended.Procedure != nodeops.ProcedureFixCause || v.Recommended.Why.Args["run"] != n.Service.HeldBy {
 		t.Errorf("while the run is there: %s, %v", v.Recommended.Procedure, v.Recommended.Why)
 	}
 	n.Runs = []string{"/var/lib/novatui/20260101-120000"}
-	if v := Diagnose(f); v.Recommended.Procedure != etcdops.ProcedureRestart || v.Causes[0].Title.ID != "diagnosis.stopped-by-supervisor.left.title" {
+	if v := Diagnose(f); v.Recommended.Procedure != nodeops.ProcedureRestart || v.Causes[0].Title.ID != "diagnosis.stopped-by-supervisor.left.title" {
 		t.Errorf("afterwards: %s, %v", v.Recommended.Procedure, v.Causes[0].Title)
 	}
 }
@@ -78,10 +79,10 @@ func TestTheRunThatStoppedAMemberIsNamed(t *testing.T) {
 		ago := func(seconds int64) time.Time { return f.CollectedAt.Add(-time.Duration(seconds) * time.Second) }
 		n := stopped(&f, 2)
 		n.Service.SinceSeconds, n.Host.SkewMillis = c.since, 0
-		n.Journal = []etcdops.LogLine{{N: 1, Time: ago(c.lastLine), PID: 7, Unit: "etcd", Text: saysElection}}
+		n.Journal = []nodeops.LogLine{{N: 1, Time: ago(c.lastLine), PID: 7, Unit: "etcd", Text: saysElection}}
 		f.Stops = []etcdops.RunStop{{Run: run, Node: c.node, Started: ago(62), Ended: ago(60)}}
 		v := Diagnose(f)
-		if got := msg.New("en").S(v.Causes[0].Why); !strings.Contains(got, c.want) || v.Recommended.Procedure != etcdops.ProcedureRestart {
+		if got := msg.New("en").S(v.Causes[0].Why); !strings.Contains(got, c.want) || v.Recommended.Procedure != nodeops.ProcedureRestart {
 			t.Errorf("%s: %q and %s, want %q and a restart", name, got, v.Recommended.Procedure, c.want)
 		}
 		checkWords(t, v)

@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/logtest"
 )
 
@@ -73,11 +74,11 @@ func findBrokenGuard(f etcdops.Facts, v etcdops.Verdict, node, said string) stri
 	m, isMember := v.MemberOn(node)
 	hasUpstream := slices.ContainsFunc(DataCauses(v, node), func(c etcdops.Cause) bool { return causeList(v.Causes).findRoot(c).Outside })
 	switch {
-	case tellsToRestart.MatchString(said) && (m.State == etcdops.StateNoQuorum || m.State == etcdops.StateInconsistent || m.LogGone):
+	case tellsToRestart.MatchString(said) && (m.State == nodeops.StateNoQuorum || m.State == nodeops.StateInconsistent || m.LogGone):
 		return "a forbidden restart"
 	case tellsToRemove.MatchString(said) && !v.Quorum.Holds:
 		return "a removal without quorum"
-	case tellsKubeadm.MatchString(said) && f.Platform() != etcdops.PlatformKubeadm:
+	case tellsKubeadm.MatchString(said) && f.Platform() != nodeops.PlatformKubeadm:
 		return "kubeadm on " + string(f.Platform())
 	case isMember && tellsToReplace.MatchString(said) && (len(DataCauses(v, node)) == 0 || hasUpstream):
 		return "a replacement without evidence"
@@ -104,9 +105,9 @@ func TestInvariantsOfStoredCases(t *testing.T) {
 	}
 }
 
-var platforms = []etcdops.Platform{"", etcdops.PlatformKubeadm, etcdops.PlatformOpenShift, etcdops.PlatformK3s, etcdops.PlatformRKE2, etcdops.PlatformK0s}
+var platforms = []nodeops.Platform{"", nodeops.PlatformKubeadm, nodeops.PlatformOpenShift, nodeops.PlatformK3s, nodeops.PlatformRKE2, nodeops.PlatformK0s}
 
-func newPlatformCluster(p etcdops.Platform, n int) etcdops.Facts {
+func newPlatformCluster(p nodeops.Platform, n int) etcdops.Facts {
 	if p.Traits().Distro != nil {
 		return servers(p, n, func(*etcdops.Facts) {})()
 	}
@@ -126,27 +127,27 @@ func TestInvariantsOfCombinedFaults(t *testing.T) {
 
 // combineFaults returns clusters of every platform and size with random faults, the same ones at each call.
 func combineFaults(rounds int) (list []etcdops.Facts) {
-	leave := func(f *etcdops.Facts, i int) *etcdops.NodeFacts { return &f.Nodes[i-1] }
-	states := []func(f *etcdops.Facts, i int) *etcdops.NodeFacts{
+	leave := func(f *etcdops.Facts, i int) *nodeops.NodeFacts { return &f.Nodes[i-1] }
+	states := []func(f *etcdops.Facts, i int) *nodeops.NodeFacts{
 		leave, leave, leave, leave, stopped, silent, killLooped, badDB, badWAL, wiped, staleData, weird,
-		func(f *etcdops.Facts, i int) *etcdops.NodeFacts { setUpAgain(f, i); return leave(f, i) },
-		func(f *etcdops.Facts, i int) *etcdops.NodeFacts { unreachable(f, i); return leave(f, i) },
+		func(f *etcdops.Facts, i int) *nodeops.NodeFacts { setUpAgain(f, i); return leave(f, i) },
+		func(f *etcdops.Facts, i int) *nodeops.NodeFacts { unreachable(f, i); return leave(f, i) },
 	}
-	extras := []func(n *etcdops.NodeFacts){
-		func(n *etcdops.NodeFacts) { n.Data.FreeBytes = 0 },
-		func(n *etcdops.NodeFacts) { n.Data.Owner = "root" },
-		func(n *etcdops.NodeFacts) { n.Host.SkewMillis = 7_200_000 },
-		func(n *etcdops.NodeFacts) { n.Endpoint.Hash = "bad" },
-		func(n *etcdops.NodeFacts) { certify(n, 9, time.Hour) },
-		func(n *etcdops.NodeFacts) { certify(n, 9, -time.Hour) },
-		func(n *etcdops.NodeFacts) { journal(n, 1, saysOfPeer(1, "failed to get version", "no route to host")) },
-		func(n *etcdops.NodeFacts) { journal(n, 1, saysOfPeer(1, "failed to get version", "no such host")) },
-		func(n *etcdops.NodeFacts) {
+	extras := []func(n *nodeops.NodeFacts){
+		func(n *nodeops.NodeFacts) { n.Data.FreeBytes = 0 },
+		func(n *nodeops.NodeFacts) { n.Data.Owner = "root" },
+		func(n *nodeops.NodeFacts) { n.Host.SkewMillis = 7_200_000 },
+		func(n *nodeops.NodeFacts) { n.Endpoint.Hash = "bad" },
+		func(n *nodeops.NodeFacts) { certify(n, 9, time.Hour) },
+		func(n *nodeops.NodeFacts) { certify(n, 9, -time.Hour) },
+		func(n *nodeops.NodeFacts) { journal(n, 1, saysOfPeer(1, "failed to get version", "no route to host")) },
+		func(n *nodeops.NodeFacts) { journal(n, 1, saysOfPeer(1, "failed to get version", "no such host")) },
+		func(n *nodeops.NodeFacts) {
 			if !n.Endpoint.Answers {
 				empty(n)
 			}
 		},
-		func(n *etcdops.NodeFacts) { n.Service.Missing = !n.Service.Up() },
+		func(n *nodeops.NodeFacts) { n.Service.Missing = !n.Service.Up() },
 	}
 	rng := rand.New(rand.NewPCG(66, 5))
 	for round := range rounds {
@@ -248,7 +249,7 @@ func rewordEachWay(view clusterView, causes causeList) []etcdops.Verdict {
 }
 
 func TestEveryStartFailureHasWords(t *testing.T) {
-	n := newPlatformCluster(etcdops.PlatformK3s, 1).Nodes[0]
+	n := newPlatformCluster(nodeops.PlatformK3s, 1).Nodes[0]
 	for _, id := range startFailures {
 		c := describeStartFailure(n, kuberules.Finding{Rule: &kuberules.Rule{ID: id}}, etcdops.Evidence{})
 		checkPrintable(t, slices.Concat([]msg.Msg{c.Title, c.Why}, c.Do, c.DoNot)...)

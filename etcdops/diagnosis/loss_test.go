@@ -14,6 +14,8 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 func TestEtcdWithoutTheObjects(t *testing.T) {
@@ -74,7 +76,7 @@ func TestOldCAAloneStopsNoBackup(t *testing.T) {
 		f, k := cluster(1), newcomer
 		k.Kubeadm = kubeadm
 		serves(&f, k)
-		f.Nodes[0].Certs = []etcdops.CertFacts{{Use: "ca", Subject: "CN=etcd-ca", Issuer: "CN=etcd-ca", NotBefore: when.AddDate(-1, 0, 0), NotAfter: when.AddDate(9, 0, 0)}}
+		f.Nodes[0].Certs = []nodeops.CertFacts{{Use: "ca", Subject: "CN=etcd-ca", Issuer: "CN=etcd-ca", NotBefore: when.AddDate(-1, 0, 0), NotAfter: when.AddDate(9, 0, 0)}}
 		if v := Diagnose(f); v.Kubernetes.Data != want || kubeadm != (v.State == etcdops.ClusterHealthy) {
 			t.Errorf("set up by kubeadm: %t, state %s, data %s", kubeadm, v.State, v.Kubernetes.Data)
 		}
@@ -87,7 +89,7 @@ func TestOutdatedInitialClusterDoesNotBlockARejoin(t *testing.T) {
 	empty(n)
 	n.Env.Values["ETCD_INITIAL_CLUSTER"] = "etcd1=https://10.0.0.1:2380,etcd2=https://10.0.0.2:2380"
 	v := Diagnose(f)
-	if v.Recommended.Procedure != etcdops.ProcedureRejoin || slices.ContainsFunc(v.Causes, func(c etcdops.Cause) bool { return c.Outside }) {
+	if v.Recommended.Procedure != nodeops.ProcedureRejoin || slices.ContainsFunc(v.Causes, func(c etcdops.Cause) bool { return c.Outside }) {
 		t.Errorf("recommended %+v, causes %+v", v.Recommended, v.Causes)
 	}
 }
@@ -111,37 +113,37 @@ func TestOnlyMember(t *testing.T) {
 	for name, c := range map[string]struct {
 		fault          func(*etcdops.Facts)
 		cause          string
-		procedure      etcdops.Procedure
+		procedure      nodeops.Procedure
 		snapshot, says string
 	}{
-		"stopped, not read": {func(f *etcdops.Facts) { stopped(f, 1) }, "stopped-by-supervisor", etcdops.ProcedureRestart, "", "was not verified"},
+		"stopped, not read": {func(f *etcdops.Facts) { stopped(f, 1) }, "stopped-by-supervisor", nodeops.ProcedureRestart, "", "was not verified"},
 		"stopped, intact": {func(f *etcdops.Facts) { stopped(f, 1); ownDatabase(f, etcddb.Whole) },
-			"stopped-by-supervisor", etcdops.ProcedureRestart, "", "is intact"},
-		"killed": {func(f *etcdops.Facts) { killLooped(f, 1) }, "unknown", etcdops.ProcedureRestart, "", "Restart etcd"},
-		"hung":   {func(f *etcdops.Facts) { hung(f, 1) }, "stopped-by-supervisor", etcdops.ProcedureRestart, "", "Restart etcd"},
+			"stopped-by-supervisor", nodeops.ProcedureRestart, "", "is intact"},
+		"killed": {func(f *etcdops.Facts) { killLooped(f, 1) }, "unknown", nodeops.ProcedureRestart, "", "Restart etcd"},
+		"hung":   {func(f *etcdops.Facts) { hung(f, 1) }, "stopped-by-supervisor", nodeops.ProcedureRestart, "", "Restart etcd"},
 		"stopped, corrupt": {func(f *etcdops.Facts) { stopped(f, 1); ownDatabase(f, etcddb.Damaged); withBackup(f) },
-			"db-corrupt", etcdops.ProcedureRestore, backup, "disk failure"},
+			"db-corrupt", nodeops.ProcedureRestore, backup, "disk failure"},
 		"stopped, emptied": {func(f *etcdops.Facts) { stopped(f, 1); ownDatabase(f, etcddb.Whole).Empty = true; withBackup(f) },
-			"cluster-id-mismatch", etcdops.ProcedureRestore, backup, "lost the cluster's objects"},
+			"cluster-id-mismatch", nodeops.ProcedureRestore, backup, "lost the cluster's objects"},
 		"corrupt, no backup": {func(f *etcdops.Facts) { badDB(f, 1); ownDatabase(f, etcddb.Damaged) },
-			"db-corrupt", etcdops.ProcedureNone, "", "no usable snapshot or data directory"},
-		"corrupt WAL": {func(f *etcdops.Facts) { badWAL(f, 1); ownDatabase(f, etcddb.Whole) }, "wal-corrupt", etcdops.ProcedureRestore, own, "disk failure"},
+			"db-corrupt", nodeops.ProcedureNone, "", "no usable snapshot or data directory"},
+		"corrupt WAL": {func(f *etcdops.Facts) { badWAL(f, 1); ownDatabase(f, etcddb.Whole) }, "wal-corrupt", nodeops.ProcedureRestore, own, "disk failure"},
 		"corrupt WAL and database": {func(f *etcdops.Facts) { badWAL(f, 1); ownDatabase(f, etcddb.Damaged) },
-			"db-corrupt", etcdops.ProcedureNone, "", "no usable snapshot or data directory"},
+			"db-corrupt", nodeops.ProcedureNone, "", "no usable snapshot or data directory"},
 		"WAL behind, stopped": {func(f *etcdops.Facts) { endsAt(stopped(f, 1), theCluster, 5, 400); ownDatabase(f, etcddb.Whole) },
-			"wal-behind-db", etcdops.ProcedureRestore, own, "missing: 500"},
+			"wal-behind-db", nodeops.ProcedureRestore, own, "missing: 500"},
 		"WAL behind, start not in the log": {func(f *etcdops.Facts) {
 			n := silent(f, 1)
 			endsAt(n, theCluster, 5, 400)
 			journal(n, 0, saysRunning, saysServing, noPublish)
 			ownDatabase(f, etcddb.Whole)
-		}, "wal-behind-db", etcdops.ProcedureRestore, own, "own database"},
+		}, "wal-behind-db", nodeops.ProcedureRestore, own, "own database"},
 		"WAL behind, running": {func(f *etcdops.Facts) {
 			n := silent(f, 1)
 			endsAt(n, theCluster, 5, 400)
 			journal(n, 1001, saysRunning, loaded, noPublish)
 			ownDatabase(f, etcddb.Whole)
-		}, "wal-behind-db", etcdops.ProcedureRestore, own, "own database"},
+		}, "wal-behind-db", nodeops.ProcedureRestore, own, "own database"},
 	} {
 		f := cluster(1)
 		c.fault(&f)
@@ -170,7 +172,7 @@ func TestStuckMemberIsReadWhateverIsRecommended(t *testing.T) {
 	f := cluster(1)
 	silent(&f, 1).Endpoint.PeerAnswers = true
 	v := Diagnose(f)
-	if v.Recommended.Procedure = etcdops.ProcedureFixCause; !DataInDoubt(f, v) {
+	if v.Recommended.Procedure = nodeops.ProcedureFixCause; !DataInDoubt(f, v) {
 		t.Error("its database would not be read")
 	}
 }
@@ -181,7 +183,7 @@ func TestWALBehindIsHarmlessBesideALongerOne(t *testing.T) {
 		endsAt(stopped(&f, i+1), theCluster, 5, index)
 	}
 	ownDatabase(&f, etcddb.Whole)
-	if v := Diagnose(f); v.Recommended.Procedure != etcdops.ProcedureRestart {
+	if v := Diagnose(f); v.Recommended.Procedure != nodeops.ProcedureRestart {
 		t.Errorf("recommended %+v", v.Recommended)
 	}
 }
@@ -205,10 +207,10 @@ func TestUnmountedDataDir(t *testing.T) {
 		f.Copies = etcdops.CopiesFacts{LookedAt: when, List: []etcdops.Copy{restored}}
 		env := &f.Nodes[0].Env
 		env.Path = filepath.Join(t.TempDir(), "manifests/etcd.yaml")
-		env.Volume = etcdops.DataVolume{DataDir: "/var/lib/etcd-new", MountPath: "/var/lib/etcd", HostPath: "/var/lib/etcd", Unmounted: true}
+		env.Volume = etcdconf.DataVolume{DataDir: "/var/lib/etcd-new", MountPath: "/var/lib/etcd", HostPath: "/var/lib/etcd", Unmounted: true}
 		v := Diagnose(f)
 		cause := v.Causes[0]
-		if cause.ID != "data-dir-not-mounted" || v.Recommended.Procedure != etcdops.ProcedureFixCause || (len(cause.Commands) == 0) != (c.dir == "") {
+		if cause.ID != "data-dir-not-mounted" || v.Recommended.Procedure != nodeops.ProcedureFixCause || (len(cause.Commands) == 0) != (c.dir == "") {
 			t.Fatalf("%s: %+v, recommended %+v", name, cause, v.Recommended)
 		}
 		if c.dir == "" || runtime.GOOS != "linux" { // the nodes have GNU sed

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // memberAssessor weighs one member at a time with the causes that were found.
@@ -28,15 +29,15 @@ func assessMembers(view clusterView, causes causeList) seatList {
 		s.Node, s.Lag = s.Member.Node, -1
 		c := s.node
 		if c == nil {
-			s.State, s.Why, s.prospect = etcdops.StateUnknown, msg.M("diagnosis.state.no-node"), elsewhere
+			s.State, s.Why, s.prospect = nodeops.StateUnknown, msg.M("diagnosis.state.no-node"), elsewhere
 			if isUnstartedElsewhere(s.Member) {
-				s.State, s.Why = etcdops.StateUnstarted, why("unstarted")
+				s.State, s.Why = nodeops.StateUnstarted, why("unstarted")
 			}
 			continue
 		}
 		e := c.facts.Endpoint
 		s.State, s.Why = a.stateOf(s, c)
-		s.Healthy = s.State == etcdops.StateHealthy
+		s.Healthy = s.State == nodeops.StateHealthy
 		s.Leader = e.Answers && e.IsLeader()
 		if e.Answers && (a.cluster.id == "" || e.ClusterID == a.cluster.id) {
 			s.Lag = int64(furthest - e.RaftIndex) //nolint:gosec // furthest is at least this index
@@ -48,7 +49,7 @@ func assessMembers(view clusterView, causes causeList) seatList {
 	return seats
 }
 
-func (a memberAssessor) explainOtherData(e etcdops.EndpointFacts) msg.Msg {
+func (a memberAssessor) explainOtherData(e nodeops.EndpointFacts) msg.Msg {
 	if a.cluster.excludes(e) {
 		return why("wrong-cluster", "id", e.ClusterID)
 	}
@@ -56,26 +57,26 @@ func (a memberAssessor) explainOtherData(e etcdops.EndpointFacts) msg.Msg {
 }
 
 // stateOf is the state of a member, and why it is that.
-func (a memberAssessor) stateOf(s *seat, c *nodeCase) (etcdops.MemberState, msg.Msg) {
+func (a memberAssessor) stateOf(s *seat, c *nodeCase) (nodeops.MemberState, msg.Msg) {
 	n, e := c.facts, c.facts.Endpoint
 	if !n.Reachable && !e.Answers || n.Unasked() {
 		return n.PlainState(), n.WhyNot()
 	}
 	switch {
 	case n.Distro.NeedsNoMember() && !s.listed:
-		return etcdops.StateNoEtcd, msg.M("distro.state.no-member", "agent", n.Distro.Agent)
+		return nodeops.StateNoEtcd, msg.M("distro.state.no-member", "agent", n.Distro.Agent)
 	case c.notNeeded && a.facts.IsRetired(n):
-		return etcdops.StateNoEtcd, why("retired")
+		return nodeops.StateNoEtcd, why("retired")
 	case a.servesOtherData(e):
-		return etcdops.StateWrongCluster, a.explainOtherData(e)
+		return nodeops.StateWrongCluster, a.explainOtherData(e)
 	case slices.Contains(a.data.hashes.odd, n.Node):
-		return etcdops.StateInconsistent, why("inconsistent")
+		return nodeops.StateInconsistent, why("inconsistent")
 	case a.isRemoved(s, c):
-		return etcdops.StateRemoved, why("removed")
+		return nodeops.StateRemoved, why("removed")
 	case e.Answers:
 		return a.answeringState(s, c)
 	case s.listed && s.Member.Unstarted():
-		return etcdops.StateUnstarted, why("unstarted")
+		return nodeops.StateUnstarted, why("unstarted")
 	case !s.listed && len(a.facts.Members) > 0 && !n.Service.Running():
 		return outsideState(a.facts, n)
 	}
@@ -83,19 +84,19 @@ func (a memberAssessor) stateOf(s *seat, c *nodeCase) (etcdops.MemberState, msg.
 }
 
 // servesOtherData reports whether a member responds for another cluster, or for an empty one.
-func (a memberAssessor) servesOtherData(e etcdops.EndpointFacts) bool {
+func (a memberAssessor) servesOtherData(e nodeops.EndpointFacts) bool {
 	return e.Answers && (a.cluster.excludes(e) || a.data.servesEmpty())
 }
 
 // outsideState is the state of a node on which the cluster has no member.
-func outsideState(f etcdops.Facts, n etcdops.NodeFacts) (etcdops.MemberState, msg.Msg) {
+func outsideState(f etcdops.Facts, n nodeops.NodeFacts) (nodeops.MemberState, msg.Msg) {
 	switch {
 	case n.Bare():
-		return etcdops.StateNoEtcd, why("no-etcd")
+		return nodeops.StateNoEtcd, why("no-etcd")
 	case f.Spare(n):
-		return etcdops.StateNoEtcd, why("never-started")
+		return nodeops.StateNoEtcd, why("never-started")
 	}
-	return etcdops.StateRemoved, why("not-listed")
+	return nodeops.StateRemoved, why("not-listed")
 }
 
 func why(id string, pairs ...any) msg.Msg { return msg.M("diagnosis.state."+id, pairs...) }
@@ -108,32 +109,32 @@ func (a memberAssessor) isRemoved(s *seat, c *nodeCase) bool {
 }
 
 // answeringState is the state of a member of this cluster whose endpoint answers.
-func (a memberAssessor) answeringState(s *seat, c *nodeCase) (etcdops.MemberState, msg.Msg) {
+func (a memberAssessor) answeringState(s *seat, c *nodeCase) (nodeops.MemberState, msg.Msg) {
 	e := c.facts.Endpoint
 	switch {
 	case s.Member.Learner || e.Learner:
-		return etcdops.StateLearner, why("learner")
+		return nodeops.StateLearner, why("learner")
 	case c.healthy:
-		return etcdops.StateHealthy, why("healthy")
+		return nodeops.StateHealthy, why("healthy")
 	case a.cluster.isUndecided():
-		return etcdops.StateUnknown, why("split", "id", e.ClusterID)
+		return nodeops.StateUnknown, why("split", "id", e.ClusterID)
 	case e.LeaderID == "" || !a.quorum.Holds:
-		return etcdops.StateNoQuorum, why("no-quorum")
+		return nodeops.StateNoQuorum, why("no-quorum")
 	}
-	return etcdops.StateNotAnswering, why("reads-fail", "error", answer(e.HealthError))
+	return nodeops.StateNotAnswering, why("reads-fail", "error", answer(e.HealthError))
 }
 
 // silentState is the state of a member that does not answer.
-func silentState(n etcdops.NodeFacts) (etcdops.MemberState, msg.Msg) {
+func silentState(n nodeops.NodeFacts) (nodeops.MemberState, msg.Msg) {
 	u, st := n.Service, n.PlainState()
 	switch {
 	case u.FailsAgainAndAgain():
 		return st, why("retrying", "n", max(1, u.Restarts))
-	case st == etcdops.StateFailed:
+	case st == nodeops.StateFailed:
 		return st, why("failed", "result", etcdlog.Sanitize(u.Result), "status", u.ExitStatus)
-	case st == etcdops.StateStopped && u.Held:
+	case st == nodeops.StateStopped && u.Held:
 		return st, why("masked")
-	case st == etcdops.StateNotAnswering:
+	case st == nodeops.StateNotAnswering:
 		return st, why("not-answering", "error", answer(n.Endpoint.Error))
 	}
 	return st, why(string(st)) // starting, stopped, unknown
@@ -162,15 +163,15 @@ func (a memberAssessor) prospectOf(s *seat, c *nodeCase) prospect {
 		return unneeded
 	}
 	switch s.State {
-	case etcdops.StateUnreachable, etcdops.StateNoAccess:
+	case nodeops.StateUnreachable, nodeops.StateNoAccess:
 		return unseen
-	case etcdops.StateHealthy, etcdops.StateNoQuorum:
+	case nodeops.StateHealthy, nodeops.StateNoQuorum:
 		return a.prospectOfAnswering(n.Node)
-	case etcdops.StateLearner:
+	case nodeops.StateLearner:
 		return joining
-	case etcdops.StateInconsistent:
+	case nodeops.StateInconsistent:
 		return broken
-	case etcdops.StateWrongCluster:
+	case nodeops.StateWrongCluster:
 		return a.prospectOfOther(n)
 	default:
 	}
@@ -191,7 +192,7 @@ func (a memberAssessor) prospectOf(s *seat, c *nodeCase) prospect {
 }
 
 // prospectOfOther judges a member that serves another cluster than theirs.
-func (a memberAssessor) prospectOfOther(n etcdops.NodeFacts) prospect {
+func (a memberAssessor) prospectOfOther(n nodeops.NodeFacts) prospect {
 	if a.data.servesEmpty() || a.isLesserCluster(n) || a.cluster.isGivenUp(n.Node) {
 		return broken
 	}
@@ -201,7 +202,7 @@ func (a memberAssessor) prospectOfOther(n etcdops.NodeFacts) prospect {
 // isLesserCluster reports whether a node that serves another cluster plainly
 // holds nothing that the reference cluster lacks: it is alone in it, and a
 // comparison shows no object of its own, or else its revision is below the reference's.
-func (a memberAssessor) isLesserCluster(n etcdops.NodeFacts) bool {
+func (a memberAssessor) isLesserCluster(n nodeops.NodeFacts) bool {
 	if len(n.Endpoint.OwnMembers) > 1 || a.cluster.separate {
 		return false
 	}
@@ -244,15 +245,15 @@ func prospectByService(causes causeList, s *seat, c *nodeCase) prospect {
 		return failing
 	case u.ComingUp() && !u.FailsAgainAndAgain(): // for too long
 		return restartable
-	case u.State == etcdops.ServiceStopped, killed(u), causes.has(c.facts.Node, "host-crash"):
+	case u.State == nodeops.ServiceStopped, killed(u), causes.has(c.facts.Node, "host-crash"):
 		return restartable
-	case u.State == etcdops.ServiceFailed && u.Result == etcdops.ResultTimeout:
+	case u.State == nodeops.ServiceFailed && u.Result == nodeops.ResultTimeout:
 		// A start that was given up on: without quorum etcd cannot become ready
 		// (docs/dev/etcd.md). It says nothing against the member.
 		return restartable
 	case wasFull(causes, c), wasUnableToListen(causes, c):
 		return restartable
-	case u.State == etcdops.ServiceFailed && u.Restarts == 0 && !hasLoggedError(c):
+	case u.State == nodeops.ServiceFailed && u.Restarts == 0 && !hasLoggedError(c):
 		return restartable
 	}
 	return failing
@@ -267,7 +268,7 @@ func wasFull(causes causeList, c *nodeCase) bool {
 
 // wasUnableToListen reports whether etcd was given up on over a port or an address that it could have now.
 func wasUnableToListen(causes causeList, c *nodeCase) bool {
-	return c.facts.Service.State == etcdops.ServiceFailed && slices.ContainsFunc(causes, func(k etcdops.Cause) bool {
+	return c.facts.Service.State == nodeops.ServiceFailed && slices.ContainsFunc(causes, func(k etcdops.Cause) bool {
 		return (k.ID == "port-in-use" || k.ID == addressAbsent) && k.Node == c.facts.Node && !isCredible(k)
 	})
 }

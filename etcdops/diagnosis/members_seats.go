@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/majority"
 )
 
@@ -101,7 +102,7 @@ func (s *seat) isUnqueried() bool { return s.node != nil && s.node.facts.Endpoin
 
 // isClosed reports whether the member may well serve, although its node or its client port refuses novatui.
 func (s *seat) isClosed() bool {
-	return s.State == etcdops.StateNoAccess || s.isUnqueried() && s.State == etcdops.StateNotAnswering
+	return s.State == nodeops.StateNoAccess || s.isUnqueried() && s.State == nodeops.StateNotAnswering
 }
 
 // countUnseen counts the voters that nobody could look at or query, where they could make up a
@@ -123,7 +124,7 @@ func (seats seatList) mayHideQuorum(quorum etcdops.Quorum) bool {
 func (seats seatList) listLearners() []string {
 	var names []string
 	for _, s := range seats {
-		if s.State == etcdops.StateLearner {
+		if s.State == nodeops.StateLearner {
 			names = append(names, s.node.memberName())
 		}
 	}
@@ -132,5 +133,5 @@ func (seats seatList) listLearners() []string {
 
 // countSpares counts the machines that have no etcd and are no members: they are named, and counted among nobody.
 func (seats seatList) countSpares() int {
-	return len(seats.filter(func(s *seat) bool { return s.State == etcdops.StateNoEtcd }))
+	return len(seats.filter(func(s *seat) bool { return s.State == nodeops.StateNoEtcd }))
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/network/firewall"
 	"github.com/novatui/novatui/etcdops/network/netprobe"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // measure gives the facts open links, which change may alter. The nodes are counted from 1.
@@ -101,7 +102,7 @@ func TestFirewallOnEveryNode(t *testing.T) {
 		}
 	})
 	v := Diagnose(f)
-	if r := v.Recommended; r.Procedure != etcdops.ProcedureFixCause || len(r.Nodes) != 3 {
+	if r := v.Recommended; r.Procedure != nodeops.ProcedureFixCause || len(r.Nodes) != 3 {
 		t.Errorf("recommended: %+v", r)
 	}
 	c := v.CausesOn("master-2")[0]

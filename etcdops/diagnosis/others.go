@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // FromLog is the source of a member that only the log of another one names; the other
@@ -77,7 +78,7 @@ func FindOthers(f etcdops.Facts, aliases map[string][]string) Others {
 
 // nodeCalled is the node that a member runs on by what is known of the node's names and
 // addresses; empty where it is none of them.
-func nodeCalled(nodes []etcdops.NodeFacts, aliases map[string][]string, m Other) string {
+func nodeCalled(nodes []nodeops.NodeFacts, aliases map[string][]string, m Other) string {
 	for _, n := range nodes {
 		own := append([]string{n.Address, n.Host.Hostname}, aliases[n.Node]...)
 		own = append(own, hostsOf(append(n.Env.PeerURLs(), n.Env.ClientURLs()...))...)
@@ -117,7 +118,7 @@ func hostsOf(urls []string) []string {
 }
 
 // whoseSettings is the node whose settings name a member.
-func whoseSettings(nodes []etcdops.NodeFacts, member string) string {
+func whoseSettings(nodes []nodeops.NodeFacts, member string) string {
 	for _, n := range nodes {
 		if strings.Contains(","+n.InitialCluster(), ","+member+"=") {
 			return n.Node
@@ -205,7 +206,7 @@ const FromServer = "server"
 // Behind is the member of a node that was named by an address that is none of its own: that of
 // a load balancer, or one that wanders from machine to machine. It is false where the node
 // calls itself so.
-func Behind(n etcdops.NodeFacts) (Other, bool) {
+func Behind(n nodeops.NodeFacts) (Other, bool) {
 	hosts := hostsOf(n.Env.PeerURLs())
 	for _, own := range append([]string{n.Host.Hostname}, hosts...) {
 		if sameMachine(own, n.Address) {

@@ -8,11 +8,12 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // only keeps some nodes of a cluster, as if nobody had named the others.
 func only(f *etcdops.Facts, nodes ...string) {
-	f.Nodes = slices.DeleteFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return !slices.Contains(nodes, n.Node) })
+	f.Nodes = slices.DeleteFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return !slices.Contains(nodes, n.Node) })
 	for i, m := range f.Members {
 		if !slices.Contains(nodes, m.Node) {
 			f.Members[i].Node = ""
@@ -36,7 +37,7 @@ func fromSettings(f *etcdops.Facts, members ...int) {
 }
 
 // realLog is what a member of three wrote, whose peers have addresses of their own.
-func realLog(t *testing.T, n *etcdops.NodeFacts) {
+func realLog(t *testing.T, n *nodeops.NodeFacts) {
 	t.Helper()
 	b, err := os.ReadFile("testdata/cert-expired.log")
 	if err != nil {
@@ -60,7 +61,7 @@ const (
 func TestFindOthers(t *testing.T) {
 	kubeadm := func(f *etcdops.Facts) {
 		for i := range f.Nodes {
-			f.Nodes[i].Platform = etcdops.PlatformKubeadm
+			f.Nodes[i].Platform = nodeops.PlatformKubeadm
 		}
 	}
 	for _, c := range []struct {
@@ -105,17 +106,17 @@ func TestFindOthers(t *testing.T) {
 		{name: "a given node that is silent, by its name in DNS", n: 3, set: func(_ *testing.T, f *etcdops.Facts) {
 			only(f, "master-1", "master-2")
 			f.Members[1].Node = ""
-			f.Nodes[1] = etcdops.NodeFacts{Node: "m2", Address: "m2"}
+			f.Nodes[1] = nodeops.NodeFacts{Node: "m2", Address: "m2"}
 		}, aliases: map[string][]string{"m2": {"10.0.0.2"}}, want: "etcd3 10.0.0.3 linearizable "},
 		{name: "one that nothing tells apart", n: 3, set: func(_ *testing.T, f *etcdops.Facts) {
 			only(f, "master-1", "master-2")
 			f.Members[1].Node = ""
-			f.Nodes[1] = etcdops.NodeFacts{Node: "m2", Address: "m2"}
+			f.Nodes[1] = nodeops.NodeFacts{Node: "m2", Address: "m2"}
 		}, want: "etcd2 10.0.0.2 linearizable , etcd3 10.0.0.3 linearizable ", left: "m2"},
 		{name: "as many silent nodes as members that are left", n: 3, set: func(_ *testing.T, f *etcdops.Facts) {
 			only(f, "master-1")
 			fromSettings(f, 1, 2, 3)
-			f.Nodes = append(f.Nodes, etcdops.NodeFacts{Node: "a", Address: "a"}, etcdops.NodeFacts{Node: "b", Address: "b"})
+			f.Nodes = append(f.Nodes, nodeops.NodeFacts{Node: "a", Address: "a"}, nodeops.NodeFacts{Node: "b", Address: "b"})
 		}},
 		{name: "loopback is nobody's name", n: 2, set: func(_ *testing.T, f *etcdops.Facts) {
 			only(f, "master-1")

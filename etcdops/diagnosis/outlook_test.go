@@ -8,6 +8,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 const (
@@ -55,8 +57,8 @@ func TestDownSince(t *testing.T) {
 	says := func(what string) string {
 		return `{"level":"info","ts":"2026-11-03T14:00:00Z","caller":"rafthttp/peer_status.go:66","msg":"peer became ` + what + `","peer-id":"a002"}`
 	}
-	ends := func(n *etcdops.NodeFacts) {
-		n.Journal = append(n.Journal, etcdops.LogLine{N: 1, Time: when.Add(-time.Minute), Unit: "systemd", Text: "etcd.service: Main process exited, code=exited, status=2/INVALIDARGUMENT"})
+	ends := func(n *nodeops.NodeFacts) {
+		n.Journal = append(n.Journal, nodeops.LogLine{N: 1, Time: when.Add(-time.Minute), Unit: "systemd", Text: "etcd.service: Main process exited, code=exited, status=2/INVALIDARGUMENT"})
 	}
 	for name, c := range map[string]struct {
 		breakIt func(f *etcdops.Facts)
@@ -108,7 +110,7 @@ func TestThreatsOnAHealthyCluster(t *testing.T) {
 	f := cluster(3)
 	f.Nodes[1].Data.FreeBytes = f.Nodes[1].Data.TotalBytes * 3 / 100
 	f.Nodes[0].Endpoint.DBSizeQuota, f.Nodes[0].Endpoint.DBSize = 100, 93
-	f.Nodes[2].Certs = []etcdops.CertFacts{{Path: "/etc/etcd/peer.pem", Use: "peer", NotAfter: when.Add(48 * time.Hour)}}
+	f.Nodes[2].Certs = []nodeops.CertFacts{{Path: "/etc/etcd/peer.pem", Use: "peer", NotAfter: when.Add(48 * time.Hour)}}
 	f.Kubernetes = etcdops.KubernetesFacts{
 		Nodes:    []etcdops.Heartbeat{{Name: "w1", At: when}, {Name: "w2", At: when.Add(-time.Minute)}, {Name: "w3", At: when.Add(-30 * time.Second)}},
 		Requests: []etcdops.CertificateRequest{{Name: "csr-x7", By: "system:bootstrap:abc"}},
@@ -154,15 +156,15 @@ func TestSilenceIsSaidInWords(t *testing.T) {
 // setUpAgain makes a node of a kubeadm cluster one that was installed anew.
 func setUpAgain(f *etcdops.Facts, i int) {
 	n := stopped(f, i)
-	n.Platform, n.Service.Missing = etcdops.PlatformNone, true
-	n.Env = etcdops.EnvFacts{Path: "/etc/etcd.env"}
-	n.Data, n.WAL = etcdops.DirFacts{Path: "/var/lib/etcd"}, etcdops.DirFacts{}
+	n.Platform, n.Service.Missing = nodeops.PlatformNone, true
+	n.Env = etcdconf.EnvFacts{Path: "/etc/etcd.env"}
+	n.Data, n.WAL = nodeops.DirFacts{Path: "/var/lib/etcd"}, nodeops.DirFacts{}
 }
 
 func kubeadmCluster() etcdops.Facts {
 	f := cluster(3)
 	for i := range f.Nodes {
-		f.Nodes[i].Platform = etcdops.PlatformKubeadm
+		f.Nodes[i].Platform = nodeops.PlatformKubeadm
 	}
 	return f
 }
@@ -173,7 +175,7 @@ func TestMachineSetUpAgain(t *testing.T) {
 	f := kubeadmCluster()
 	setUpAgain(&f, 2)
 	v := Diagnose(f)
-	if v.Recommended.Procedure != etcdops.ProcedureJoin {
+	if v.Recommended.Procedure != nodeops.ProcedureJoin {
 		t.Errorf("recommended: %+v", v.Recommended)
 	}
 	c := firstCause(t, v, "master-2")
@@ -207,7 +209,7 @@ func TestMajoritySetUpAgain(t *testing.T) {
 	setUpAgain(&f, 2)
 	setUpAgain(&f, 3)
 	v := Diagnose(f)
-	if v.Recommended.Procedure != etcdops.ProcedureSalvage || !slices.Equal(v.Recommended.Nodes, []string{"master-1"}) {
+	if v.Recommended.Procedure != nodeops.ProcedureSalvage || !slices.Equal(v.Recommended.Nodes, []string{"master-1"}) {
 		t.Errorf("recommended: %+v", v.Recommended)
 	}
 	if c := firstCause(t, v, "master-2"); c.ID != "new-machine" || c.Do[0].ID != "diagnosis.do.check-mount" || c.Do[1].ID != "diagnosis.do.data-of-others-first" {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/test/testkit/labtest"
 	"github.com/novatui/novatui/test/testkit/logtest"
 )
@@ -17,7 +19,7 @@ import (
 // sampleFacts puts a sample onto the second of three members, the others healthy.
 func sampleFacts(s logtest.Sample) etcdops.Facts {
 	f := cluster(3)
-	var n *etcdops.NodeFacts
+	var n *nodeops.NodeFacts
 	pid := 2002
 	switch s.Exit {
 	case "running":
@@ -148,7 +150,7 @@ func TestMutations(t *testing.T) {
 	if labtest.More() {
 		rounds = 7
 	}
-	try := func(t *testing.T, before etcdops.Procedure, f etcdops.Facts, what string) {
+	try := func(t *testing.T, before nodeops.Procedure, f etcdops.Facts, what string) {
 		t.Helper()
 		tried++
 		after := Diagnose(f)
@@ -201,11 +203,11 @@ func TestMutations(t *testing.T) {
 				n = &f.Nodes[1]
 				for range 10 {
 					at := rng.IntN(len(n.Journal) + 1)
-					l := etcdops.LogLine{N: at + 1, Unit: "etcd", PID: n.Service.MainPID, Text: noise[rng.IntN(len(noise))]}
+					l := nodeops.LogLine{N: at + 1, Unit: "etcd", PID: n.Service.MainPID, Text: noise[rng.IntN(len(noise))]}
 					if at < len(n.Journal) {
 						l.Time, l.PID = n.Journal[at].Time, n.Journal[at].PID
 					}
-					n.Journal = append(n.Journal[:at:at], append([]etcdops.LogLine{l}, n.Journal[at:]...)...)
+					n.Journal = append(n.Journal[:at:at], append([]nodeops.LogLine{l}, n.Journal[at:]...)...)
 				}
 				try(t, before, f, "healthy lines mixed in")
 				f = base()
@@ -217,7 +219,7 @@ func TestMutations(t *testing.T) {
 				}
 				try(t, before, f, "lines cut")
 				f = base()
-				down := []func(f *etcdops.Facts, i int) *etcdops.NodeFacts{stopped, killLooped, hung, weird}[rng.IntN(4)]
+				down := []func(f *etcdops.Facts, i int) *nodeops.NodeFacts{stopped, killLooped, hung, weird}[rng.IntN(4)]
 				down(&f, 3)
 				if rng.IntN(2) == 0 {
 					stopped(&f, 1)
@@ -259,13 +261,13 @@ func TestForgettingFactsIsSafe(t *testing.T) {
 			n := &f.Nodes[i]
 			switch rng.IntN(8) {
 			case 0:
-				n.Service = etcdops.ServiceFacts{}
+				n.Service = nodeops.ServiceFacts{}
 			case 1:
-				n.Data, n.WAL = etcdops.DirFacts{}, etcdops.DirFacts{}
+				n.Data, n.WAL = nodeops.DirFacts{}, nodeops.DirFacts{}
 			case 2:
 				n.Data.Error, n.Data.HasWAL, n.WAL.HasWAL = "permission denied", false, false
 			case 3:
-				n.Env = etcdops.EnvFacts{}
+				n.Env = etcdconf.EnvFacts{}
 			case 4:
 				n.Running = nil
 			case 5:

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func TestRecoveryIsRecommendedOnEvidence(t *testing.T) {
@@ -47,10 +48,10 @@ func TestOnlyAnArchiveIsReplayedOverAnEmptyCluster(t *testing.T) {
 	for archivedUntil, want := range map[time.Time]etcdops.Recovery{when: etcdops.RecoveryReplay, {}: ""} {
 		f, backup := cluster(1), snapshotOf(theirs)
 		serves(&f, newcomer)
-		f.Nodes[0].WAL.FirstEntry, f.Nodes[0].Log = 1, etcdops.LogFacts{ClusterID: theCluster, Term: 2, Index: 900}
+		f.Nodes[0].WAL.FirstEntry, f.Nodes[0].Log = 1, nodeops.LogFacts{ClusterID: theCluster, Term: 2, Index: 900}
 		backup.Applied, backup.ArchivedUntil = 500, archivedUntil
 		f.Copies = etcdops.CopiesFacts{LookedAt: when, List: []etcdops.Copy{backup}}
-		if r := Diagnose(f).Recommended; r.Procedure != etcdops.ProcedureRestore || r.Recovery != want {
+		if r := Diagnose(f).Recommended; r.Procedure != nodeops.ProcedureRestore || r.Recovery != want {
 			t.Errorf("archived until %v: recommended %+v", archivedUntil, r)
 		}
 	}
@@ -62,7 +63,7 @@ func TestAMemberThatWasBootstrappedAnewIsNoSource(t *testing.T) {
 		crashing(&f, 1)
 		ownDatabase(&f, etcddb.Whole).Revision = revision
 		endsAt(&f.Nodes[0], theCluster, 1, 3)
-		f.Nodes[1].Log = etcdops.LogFacts{ClusterID: theCluster, Term: 2, Index: 900, SeenRevision: 800}
+		f.Nodes[1].Log = nodeops.LogFacts{ClusterID: theCluster, Term: 2, Index: 900, SeenRevision: 800}
 		if got := PassedOver(f, f.Nodes[0].Node); got != want {
 			t.Errorf("at revision %d: passed over is %t", revision, got)
 		}

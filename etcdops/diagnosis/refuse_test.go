@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -36,7 +37,7 @@ func TestHealthyHostsThatRefuse(t *testing.T) {
 			}
 			for _, v := range []etcdops.Verdict{one, every} {
 				checkWords(t, v)
-				if m, _ := v.MemberOn("master-2"); m.State != etcdops.StateNoAccess {
+				if m, _ := v.MemberOn("master-2"); m.State != nodeops.StateNoAccess {
 					t.Errorf("master-2 is %s", m.State)
 				}
 				said := describe(v)

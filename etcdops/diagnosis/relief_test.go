@@ -6,18 +6,19 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
-const relieve = etcdops.ProcedureRelieve
+const relieve = nodeops.ProcedureRelieve
 
 // full fills the disk of a node; spare is how much of it nobody needs.
-func full(f *etcdops.Facts, i int, spare int64) *etcdops.NodeFacts {
+func full(f *etcdops.Facts, i int, spare int64) *nodeops.NodeFacts {
 	n := &f.Nodes[i-1]
 	n.Data.TotalBytes, n.Data.FreeBytes = 20<<30, 0
-	n.Room = etcdops.RoomFacts{Looked: true, Mount: "/var", PackageManager: "dnf", PackageBytes: spare, Uses: []etcdops.UseFacts{
-		{Kind: etcdops.UseOther, Path: "/srv/it's a dump", Bytes: 9e9},
-		{Kind: etcdops.UseDeleted, Path: "/var/log/app.log", Bytes: 4e9, PID: 4711, Process: "java", Unit: "app.service"},
-		{Kind: etcdops.UseImages, Path: "/var/lib/containerd", Bytes: 3e9},
+	n.Room = nodeops.RoomFacts{Looked: true, Mount: "/var", PackageManager: "dnf", PackageBytes: spare, Uses: []nodeops.UseFacts{
+		{Kind: nodeops.UseOther, Path: "/srv/it's a dump", Bytes: 9e9},
+		{Kind: nodeops.UseDeleted, Path: "/var/log/app.log", Bytes: 4e9, PID: 4711, Process: "java", Unit: "app.service"},
+		{Kind: nodeops.UseImages, Path: "/var/lib/containerd", Bytes: 3e9},
 	}}
 	return n
 }
@@ -55,7 +56,7 @@ func TestReliefIsRecommended(t *testing.T) {
 		}), healthy, "disk-full master-2", relieve, "master-2", false},
 		{"a wrong clock, and a service that could set it", brokenBy(3, func(f *etcdops.Facts) {
 			f.Nodes[2].Host.SkewMillis = 90_000
-			f.Nodes[2].Time = etcdops.TimeFacts{Service: "chrony.service"}
+			f.Nodes[2].Time = nodeops.TimeFacts{Service: "chrony.service"}
 		}), healthy, "clock-skew master-3", relieve, "master-3", false},
 		{"a wrong clock, and no service", brokenBy(3, func(f *etcdops.Facts) { f.Nodes[2].Host.SkewMillis = 90_000 }),
 			healthy, "clock-skew master-3", none, "", false},
@@ -82,17 +83,17 @@ func TestCausesNameWhatIsThere(t *testing.T) {
 		}, ""},
 		"somebody writes": {func(f *etcdops.Facts) {
 			journal(&f.Nodes[1], 1002, saysRunning, saysSlowDisk)
-			f.Nodes[1].Load = etcdops.LoadFacts{Millis: 1000, Disk: "sda", Kind: "iscsi", BusyMillis: 990, Writers: []etcdops.WriterFacts{
+			f.Nodes[1].Load = nodeops.LoadFacts{Millis: 1000, Disk: "sda", Kind: "iscsi", BusyMillis: 990, Writers: []nodeops.WriterFacts{
 				{PID: 12, Process: "rsync", Bytes: 90e6}, {PID: 13, Process: "etcd", Bytes: 1e6},
 			}}
 		}, "slow-disk", []string{"rsync", "systemctl status 12", "iscsi"}, "iostat"},
 		"nobody writes": {func(f *etcdops.Facts) {
 			journal(&f.Nodes[1], 1002, saysRunning, saysSlowDisk)
-			f.Nodes[1].Load = etcdops.LoadFacts{Millis: 1000, Disk: "sda", Writers: []etcdops.WriterFacts{{PID: 13, Process: "etcd", Bytes: 1e6}, {PID: 14, Process: "sshd", Bytes: 4096}}}
+			f.Nodes[1].Load = nodeops.LoadFacts{Millis: 1000, Disk: "sda", Writers: []nodeops.WriterFacts{{PID: 13, Process: "etcd", Bytes: 1e6}, {PID: 14, Process: "sshd", Bytes: 4096}}}
 		}, "slow-disk", []string{"iostat"}, "sshd"},
 		"clock": {func(f *etcdops.Facts) {
 			f.Nodes[1].Host.SkewMillis = -90_000
-			f.Nodes[1].Time = etcdops.TimeFacts{Service: "chrony.service"}
+			f.Nodes[1].Time = nodeops.TimeFacts{Service: "chrony.service"}
 		}, "clock-skew", []string{"systemctl enable --now chrony.service && ", "chronyc makestep"}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {

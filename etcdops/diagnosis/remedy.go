@@ -6,6 +6,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // recommend chooses the remedy, and returns it with the causes, whose advice it changes in place to agree with it.
@@ -51,7 +52,7 @@ func chooseRemedy(view clusterView, causes causeList, seats seatList, sources *s
 	case view.data.replaced.is:
 		return sources.insteadOfReplacement()
 	case len(exchanged) > 0:
-		return act(etcdops.ProcedureFixCause, exchanged, "exchanged")
+		return act(nodeops.ProcedureFixCause, exchanged, "exchanged")
 	case view.data.ahead.Kind != "":
 		return avoidFailedSalvage(view.facts, chooseSide(view))
 	case view.cluster.isUndecided(), len(seats.with(foreign)) > 0:
@@ -83,10 +84,10 @@ func adviseMount(f etcdops.Facts, replaced replacement, causes causeList, nodes 
 	n, _ := f.NodeByName(nodes[0])
 	restored, dir := findRestoredDir(f, replaced, n)
 	if dir == "" {
-		return act(etcdops.ProcedureFixCause, nodes, "mount")
+		return act(nodeops.ProcedureFixCause, nodes, "mount")
 	}
 	newest := replaced.theirs
-	return act(etcdops.ProcedureFixCause, nodes, "mount-restored", "dir", dir, "newer", newest.Moment().After(restored.Moment()) || newest.Revision > restored.Revision,
+	return act(nodeops.ProcedureFixCause, nodes, "mount-restored", "dir", dir, "newer", newest.Moment().After(restored.Moment()) || newest.Revision > restored.Revision,
 		"path", newest.Path, "time", shortTime(newest.Moment()))
 }
 
@@ -96,7 +97,7 @@ func adviseMount(f etcdops.Facts, replaced replacement, causes causeList, nodes 
 func besideStrangers(f etcdops.Facts, strangers strangerSet, seats seatList) etcdops.Recommendation {
 	sound := slices.DeleteFunc(listSoundest(f, seats), func(node string) bool { return !slices.Contains(strangers.nodes, node) })
 	if strangers.empty && len(sound) > 0 {
-		return act(etcdops.ProcedureSalvage, sound[:1], "salvage-empty", "source", sound[0])
+		return act(nodeops.ProcedureSalvage, sound[:1], "salvage-empty", "source", sound[0])
 	}
 	return unsafeTo("histories", "nodes", strangers.nodes)
 }
@@ -114,20 +115,20 @@ func chooseSide(view clusterView) etcdops.Recommendation {
 	args := []any{"node", ahead.Node, "mine", own, "theirs", served}
 	switch {
 	case own > 0 && served == 0 && isCertain:
-		return act(etcdops.ProcedureSalvage, nodes, "keep-member", args...)
+		return act(nodeops.ProcedureSalvage, nodes, "keep-member", args...)
 	case own > 0 && own >= served && !quorum.Holds:
-		return act(etcdops.ProcedureSalvage, nodes, "newer-there", args...)
+		return act(nodeops.ProcedureSalvage, nodes, "newer-there", args...)
 	case own == 0:
-		return act(etcdops.ProcedureRejoin, nodes, "keep-quorum", args...)
+		return act(nodeops.ProcedureRejoin, nodes, "keep-quorum", args...)
 	case ahead.Edits == nil:
-		return act(etcdops.ProcedureRejoin, nodes, "fewer-there", args...)
+		return act(nodeops.ProcedureRejoin, nodes, "fewer-there", args...)
 	}
-	return act(etcdops.ProcedureRejoin, nodes, "keep-quorum-and-save", args...)
+	return act(nodeops.ProcedureRejoin, nodes, "keep-quorum-and-save", args...)
 }
 
 // avoidFailedSalvage leaves the choice to the operator where the member that is ahead has failed a salvage.
 func avoidFailedSalvage(f etcdops.Facts, r etcdops.Recommendation) etcdops.Recommendation {
-	if r.Procedure == etcdops.ProcedureSalvage && f.Copies.FailedSalvage(r.Nodes[0]) {
+	if r.Procedure == nodeops.ProcedureSalvage && f.Copies.FailedSalvage(r.Nodes[0]) {
 		return unsafeTo("failed-ahead", "node", r.Nodes[0])
 	}
 	return r
@@ -138,16 +139,16 @@ func avoidFailedSalvage(f etcdops.Facts, r etcdops.Recommendation) etcdops.Recom
 func hostsFirst(f etcdops.Facts, silent string, nodes []string) etcdops.Recommendation {
 	for _, node := range nodes {
 		if n, _ := f.NodeByName(node); !n.Silent() {
-			return act(etcdops.ProcedureFixCause, nodes, "access-first", "node", node, "why", n.WhyNot())
+			return act(nodeops.ProcedureFixCause, nodes, "access-first", "node", node, "why", n.WhyNot())
 		}
 	}
-	return act(etcdops.ProcedureFixCause, nodes, silent)
+	return act(nodeops.ProcedureFixCause, nodes, silent)
 }
 
 // certsFirst: what gives all members their data anew cannot begin while one of them would start
 // with a certificate that the others refuse.
 func certsFirst(causes causeList, r etcdops.Recommendation) etcdops.Recommendation {
-	if r.Procedure != etcdops.ProcedureSalvage && r.Procedure != etcdops.ProcedureRestore {
+	if r.Procedure != nodeops.ProcedureSalvage && r.Procedure != nodeops.ProcedureRestore {
 		return r
 	}
 	var nodes []string
@@ -159,17 +160,17 @@ func certsFirst(causes causeList, r etcdops.Recommendation) etcdops.Recommendati
 	if len(nodes) == 0 {
 		return r
 	}
-	return act(etcdops.ProcedureFixCause, nodes, "fix-first", "cause", causes.nameOutside(nodes[0]))
+	return act(nodeops.ProcedureFixCause, nodes, "fix-first", "cause", causes.nameOutside(nodes[0]))
 }
 
-func act(p etcdops.Procedure, nodes []string, why string, pairs ...any) etcdops.Recommendation {
+func act(p nodeops.Procedure, nodes []string, why string, pairs ...any) etcdops.Recommendation {
 	pairs = append(pairs, "nodes", nodes)
 	return etcdops.Recommendation{Procedure: p, Nodes: nodes, Why: msg.M("diagnosis.rec."+why, pairs...)}
 }
 
 // unsafeTo says that the evidence carries no choice, and what to look at.
 func unsafeTo(why string, pairs ...any) etcdops.Recommendation {
-	return etcdops.Recommendation{Procedure: etcdops.ProcedureNone, Unsafe: true, Why: msg.M("diagnosis.rec."+why, pairs...)}
+	return etcdops.Recommendation{Procedure: nodeops.ProcedureNone, Unsafe: true, Why: msg.M("diagnosis.rec."+why, pairs...)}
 }
 
 // more chooses the words for one or for the first of several nodes.

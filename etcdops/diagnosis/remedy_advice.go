@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis/fixeffect"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // remedy is a recommendation with what it implies for the members that it does not name.
@@ -22,13 +23,13 @@ func courseOf(seats seatList, node string, r remedy) fixeffect.Course {
 	switch {
 	case slices.Contains(r.keepDown, node):
 		return fixeffect.KeptDown
-	case r.Procedure == etcdops.ProcedureSalvage, r.Procedure == etcdops.ProcedureRestore, r.fromOwn:
+	case r.Procedure == nodeops.ProcedureSalvage, r.Procedure == nodeops.ProcedureRestore, r.fromOwn:
 		return fixeffect.Rebuilt
-	case named && r.Procedure == etcdops.ProcedureRejoin:
+	case named && r.Procedure == nodeops.ProcedureRejoin:
 		return fixeffect.Rejoined
-	case named && r.Procedure == etcdops.ProcedureRenew:
+	case named && r.Procedure == nodeops.ProcedureRenew:
 		return fixeffect.Renewed
-	case named && (slices.Contains([]etcdops.Procedure{etcdops.ProcedureRestart, etcdops.ProcedureFixCause, etcdops.ProcedureRelieve}, r.Procedure)):
+	case named && (slices.Contains([]nodeops.Procedure{nodeops.ProcedureRestart, nodeops.ProcedureFixCause, nodeops.ProcedureRelieve}, r.Procedure)):
 		return fixeffect.Started
 	}
 	for _, s := range seats {
@@ -59,7 +60,7 @@ func settleAdvice(causes causeList, seats seatList, r remedy) {
 
 // leaveQuorumToRoot drops the general advice to regain quorum where the recommendation says how.
 func leaveQuorumToRoot(v *etcdops.Verdict) {
-	if p := v.Recommended.Procedure; p != etcdops.ProcedureRenew && p != etcdops.ProcedureFixCause {
+	if p := v.Recommended.Procedure; p != nodeops.ProcedureRenew && p != nodeops.ProcedureFixCause {
 		return
 	}
 	for i, c := range v.Causes {

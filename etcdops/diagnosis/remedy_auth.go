@@ -6,6 +6,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -15,7 +16,7 @@ const causeAuthDenied = "auth-denied"
 // neither in the data nor outside it in the guards' sense: it keeps no member from starting.
 func adviseAuth(f etcdops.Facts, causes causeList, r etcdops.Recommendation) (etcdops.Recommendation, causeList) {
 	a := f.Auth
-	var refused []etcdops.AuthUser
+	var refused []nodeops.AuthUser
 	for _, u := range a.API {
 		if u.Access.Refused() {
 			refused = append(refused, u)
@@ -42,16 +43,16 @@ func adviseAuth(f etcdops.Facts, causes causeList, r etcdops.Recommendation) (et
 			c.Do = append(c.Do, msg.M("diagnosis.do.auth-check-api"))
 		}
 	}
-	onlyStatusDenied := r.Why.ID == "diagnosis.rec.access-first" && all(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Reachable })
+	onlyStatusDenied := r.Why.ID == "diagnosis.rec.access-first" && all(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Reachable })
 	if isAllWell(r) || onlyStatusDenied {
-		r = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: []string{node}, Why: why}
+		r = etcdops.Recommendation{Procedure: nodeops.ProcedureFixCause, Nodes: []string{node}, Why: why}
 	}
 	return r, append(causes, c)
 }
 
 // adviseGrants adds the commands that give the API servers the access that they had without authentication.
-func adviseGrants(f etcdops.Facts, c *etcdops.Cause, refused []etcdops.AuthUser) {
-	asRoot := f.Auth.Client.Access == etcdops.AccessRoot
+func adviseGrants(f etcdops.Facts, c *etcdops.Cause, refused []nodeops.AuthUser) {
+	asRoot := f.Auth.Client.Access == nodeops.AccessRoot
 	var names []string
 	for _, u := range refused {
 		c.Evidence = append(c.Evidence, describeRefusal("kube-apiserver", u))
@@ -60,13 +61,13 @@ func adviseGrants(f etcdops.Facts, c *etcdops.Cause, refused []etcdops.AuthUser)
 			continue
 		}
 		var commands []remote.Command
-		if u.Access == etcdops.AccessAnonymous || u.Name == "" {
+		if u.Access == nodeops.AccessAnonymous || u.Name == "" {
 			c.Do = []msg.Msg{msg.M("diagnosis.do.auth-disable")}
 			commands, err = h.Etcdctl().DisableAuth(asRoot)
 		} else {
 			names = append(names, u.Name)
 			c.Do = []msg.Msg{msg.M("diagnosis.do.auth-grant", "users", names, "prompts", !asRoot)}
-			commands, err = h.Etcdctl().GrantRoot(u.Name, u.Access == etcdops.AccessNoUser, asRoot)
+			commands, err = h.Etcdctl().GrantRoot(u.Name, u.Access == nodeops.AccessNoUser, asRoot)
 		}
 		if err != nil {
 			continue
@@ -77,10 +78,10 @@ func adviseGrants(f etcdops.Facts, c *etcdops.Cause, refused []etcdops.AuthUser)
 	}
 }
 
-func describeRefusal(who string, u etcdops.AuthUser) etcdops.Evidence {
-	answer := map[etcdops.Access]string{
-		etcdops.AccessNoUser: "user name not found", etcdops.AccessAnonymous: "user name is empty",
-		etcdops.AccessDenied: "permission denied", etcdops.AccessBadPassword: "authentication failed, invalid user ID or password",
+func describeRefusal(who string, u nodeops.AuthUser) etcdops.Evidence {
+	answer := map[nodeops.Access]string{
+		nodeops.AccessNoUser: "user name not found", nodeops.AccessAnonymous: "user name is empty",
+		nodeops.AccessDenied: "permission denied", nodeops.AccessBadPassword: "authentication failed, invalid user ID or password",
 	}[u.Access]
 	return etcdops.Evidence{Source: "status", Node: u.Node, Text: etcdlog.Sanitize(fmt.Sprintf("%s as %q: etcdserver: %s", who, u.Name, answer))}
 }

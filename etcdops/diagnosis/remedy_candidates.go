@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/majority"
 )
 
@@ -72,7 +73,7 @@ func hasAppliedMore(f etcdops.Facts, node, other string) bool {
 
 // listHeldByRuns lists the nodes that an unfinished run of novatui keeps down.
 func listHeldByRuns(f etcdops.Facts) []string {
-	return selectNodes(f, func(n etcdops.NodeFacts) bool { return heldByRun(f, n) })
+	return selectNodes(f, func(n nodeops.NodeFacts) bool { return heldByRun(f, n) })
 }
 
 // findHolder returns the run that keeps nodes down, empty where it left no name or they are held by several.
@@ -89,7 +90,7 @@ func findHolder(f etcdops.Facts, nodes []string) string {
 // listExpired lists the nodes where a certificate that etcd itself shows has expired and can be
 // renewed. Where that of its authority has, a new one below it would be worth nothing.
 func listExpired(f etcdops.Facts) []string {
-	return listDueNodes(f, func(n etcdops.NodeFacts, c, ca etcdops.CertFacts) bool {
+	return listDueNodes(f, func(n nodeops.NodeFacts, c, ca nodeops.CertFacts) bool {
 		return pki.OfMember(c) && f.Expired(n, c) && !f.Expired(n, ca)
 	})
 }
@@ -97,13 +98,13 @@ func listExpired(f etcdops.Facts) []string {
 // listExpiring lists the nodes with a certificate that has expired or will soon, and can be renewed
 // so that the new one ends later.
 func listExpiring(f etcdops.Facts) []string {
-	return listDueNodes(f, func(_ etcdops.NodeFacts, c, ca etcdops.CertFacts) bool { return ca.NotAfter.After(c.NotAfter) })
+	return listDueNodes(f, func(_ nodeops.NodeFacts, c, ca nodeops.CertFacts) bool { return ca.NotAfter.After(c.NotAfter) })
 }
 
 // listDueNodes lists the reachable nodes with a certificate that is due for renewal, has a known CA, and matches.
-func listDueNodes(f etcdops.Facts, match func(n etcdops.NodeFacts, cert, ca etcdops.CertFacts) bool) []string {
-	return selectNodes(f, func(n etcdops.NodeFacts) bool {
-		return n.Reachable && slices.ContainsFunc(f.DueCerts(n), func(c etcdops.CertFacts) bool {
+func listDueNodes(f etcdops.Facts, match func(n nodeops.NodeFacts, cert, ca nodeops.CertFacts) bool) []string {
+	return selectNodes(f, func(n nodeops.NodeFacts) bool {
+		return n.Reachable && slices.ContainsFunc(f.DueCerts(n), func(c nodeops.CertFacts) bool {
 			ca, known := n.TrustOf(c.Use)
 			return known && match(n, c, ca)
 		})

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -28,21 +29,21 @@ func (d *distroAdviser) recommend(r etcdops.Recommendation) etcdops.Recommendati
 		return own
 	}
 	switch r.Procedure {
-	case etcdops.ProcedureRenew:
+	case nodeops.ProcedureRenew:
 		if d.quorum.Holds {
-			return advise(etcdops.ProcedureRestart, r.Nodes[:1], "renew", "all", r.Nodes)
+			return advise(nodeops.ProcedureRestart, r.Nodes[:1], "renew", "all", r.Nodes)
 		}
-		return advise(etcdops.ProcedureRestart, r.Nodes, "renew-all")
-	case etcdops.ProcedureDefrag:
+		return advise(nodeops.ProcedureRestart, r.Nodes, "renew-all")
+	case nodeops.ProcedureDefrag:
 		if !d.layout.MaintainsAtStart || d.facts.Usage.Overfull() {
-			return advise(etcdops.ProcedureFixCause, r.Nodes, "quota", "option", quotaOption(d.layout), "maintains", d.layout.MaintainsAtStart)
+			return advise(nodeops.ProcedureFixCause, r.Nodes, "quota", "option", quotaOption(d.layout), "maintains", d.layout.MaintainsAtStart)
 		}
 		alarmed := slices.DeleteFunc(slices.Clone(r.Nodes), func(node string) bool { return !d.causes.has(node, "nospace-alarm") })
-		return advise(etcdops.ProcedureRestart, append(alarmed, r.Nodes...)[:1], "defrag")
-	case etcdops.ProcedureReaddress:
-		return advise(etcdops.ProcedureFixCause, r.Nodes, "address", "option", d.layout.AddressOption)
-	case etcdops.ProcedureJoin:
-		return advise(etcdops.ProcedureFixCause, r.Nodes, "install", "title", d.layout.Title, "option", d.layout.JoinOption)
+		return advise(nodeops.ProcedureRestart, append(alarmed, r.Nodes...)[:1], "defrag")
+	case nodeops.ProcedureReaddress:
+		return advise(nodeops.ProcedureFixCause, r.Nodes, "address", "option", d.layout.AddressOption)
+	case nodeops.ProcedureJoin:
+		return advise(nodeops.ProcedureFixCause, r.Nodes, "install", "title", d.layout.Title, "option", d.layout.JoinOption)
 	default:
 		return r
 	}
@@ -50,21 +51,21 @@ func (d *distroAdviser) recommend(r etcdops.Recommendation) etcdops.Recommendati
 
 // recommendForOwnFault returns the remedy for a fault of the distribution's own, if that has to come before r.
 func (d *distroAdviser) recommendForOwnFault(r etcdops.Recommendation) (etcdops.Recommendation, bool) {
-	reset := d.listNodesWith(causeResetFlag, func(n etcdops.NodeFacts) bool { return n.Distro.ResetFlag != "" && !n.Endpoint.Answers })
-	moved := d.listNodesWith(causeAddressChanged, func(etcdops.NodeFacts) bool { return true })
-	orphaned := d.listNodesWith(causeOrphaned, func(n etcdops.NodeFacts) bool { return len(d.causes.listOutside(n.Node)) == 0 })
-	isMinor := r.Procedure == etcdops.ProcedureNone && !r.Unsafe
+	reset := d.listNodesWith(causeResetFlag, func(n nodeops.NodeFacts) bool { return n.Distro.ResetFlag != "" && !n.Endpoint.Answers })
+	moved := d.listNodesWith(causeAddressChanged, func(nodeops.NodeFacts) bool { return true })
+	orphaned := d.listNodesWith(causeOrphaned, func(n nodeops.NodeFacts) bool { return len(d.causes.listOutside(n.Node)) == 0 })
+	isMinor := r.Procedure == nodeops.ProcedureNone && !r.Unsafe
 	switch {
-	case len(reset) == 1 && len(d.causes.listOutside(reset[0])) == 0 && !d.quorum.Holds && r.Procedure == etcdops.ProcedureRestart:
+	case len(reset) == 1 && len(d.causes.listOutside(reset[0])) == 0 && !d.quorum.Holds && r.Procedure == nodeops.ProcedureRestart:
 		// Started with their old data, the others would form the old cluster beside it.
 		d.keepDown = slices.DeleteFunc(d.nodes.listMemberNodes(), func(node string) bool { return node == reset[0] || !d.nodes.find(node).facts.HasLog() })
-		return advise(etcdops.ProcedureFixCause, reset, "finish-reset", "unit", remote.Quote(d.nodes.find(reset[0]).facts.Service.Name), "others", d.keepDown), true
-	case r.Procedure == etcdops.ProcedureRestart && d.quorum.Holds && slices.Contains(reset, r.Nodes[0]):
-		return advise(etcdops.ProcedureRejoin, r.Nodes[:1], "reset-beside"), true
-	case len(moved) > 0 && r.Procedure == etcdops.ProcedureFixCause && slices.Contains(r.Nodes, moved[0]):
+		return advise(nodeops.ProcedureFixCause, reset, "finish-reset", "unit", remote.Quote(d.nodes.find(reset[0]).facts.Service.Name), "others", d.keepDown), true
+	case r.Procedure == nodeops.ProcedureRestart && d.quorum.Holds && slices.Contains(reset, r.Nodes[0]):
+		return advise(nodeops.ProcedureRejoin, r.Nodes[:1], "reset-beside"), true
+	case len(moved) > 0 && r.Procedure == nodeops.ProcedureFixCause && slices.Contains(r.Nodes, moved[0]):
 		return d.recommendForAddress(moved), true
 	case len(orphaned) > 0 && isMinor:
-		return advise(etcdops.ProcedureRestart, orphaned[:1], "orphaned"), true
+		return advise(nodeops.ProcedureRestart, orphaned[:1], "orphaned"), true
 	}
 	return r, false
 }
@@ -76,19 +77,19 @@ func (d *distroAdviser) recommendForAddress(moved []string) etcdops.Recommendati
 	switch configured := d.layout.ConfiguredIP(n.Distro); {
 	case configured != "" && len(n.Host.Addresses) > 0 && !n.HasAddress(configured): // no member can start there yet
 	case d.quorum.Voters == 1 && d.layout.ResetFlag != "":
-		return advise(etcdops.ProcedureSalvage, moved[:1], "address-reset")
+		return advise(nodeops.ProcedureSalvage, moved[:1], "address-reset")
 	case len(others) >= d.quorum.Needed:
-		return advise(etcdops.ProcedureRejoin, moved[:1], "address-rejoin")
+		return advise(nodeops.ProcedureRejoin, moved[:1], "address-rejoin")
 	}
-	return advise(etcdops.ProcedureFixCause, moved, "address", "option", d.layout.AddressOption)
+	return advise(nodeops.ProcedureFixCause, moved, "address", "option", d.layout.AddressOption)
 }
 
-func advise(p etcdops.Procedure, nodes []string, why string, pairs ...any) etcdops.Recommendation {
+func advise(p nodeops.Procedure, nodes []string, why string, pairs ...any) etcdops.Recommendation {
 	return etcdops.Recommendation{Procedure: p, Nodes: nodes, Why: msg.M("distro.rec."+why, append(pairs, "nodes", nodes)...)}
 }
 
 // listNodesWith returns the matching nodes that have a cause.
-func (d *distroAdviser) listNodesWith(cause string, match func(etcdops.NodeFacts) bool) []string {
+func (d *distroAdviser) listNodesWith(cause string, match func(nodeops.NodeFacts) bool) []string {
 	return d.nodes.listNames(func(c *nodeCase) bool { return d.causes.has(c.facts.Node, cause) && match(c.facts) })
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // recommendBesideHeld advises where an unfinished run keeps members stopped, and reports whether that decides the
@@ -13,7 +14,7 @@ func (ch repairChooser) recommendBesideHeld() (r etcdops.Recommendation, ok bool
 	if len(held) == 0 {
 		return r, false
 	}
-	resume := act(etcdops.ProcedureFixCause, held, "resume", "run", findHolder(ch.facts, held))
+	resume := act(nodeops.ProcedureFixCause, held, "resume", "run", findHolder(ch.facts, held))
 	heldVoters := ch.seats.voters().filter(func(s *seat) bool { return slices.Contains(held, s.Node) })
 	if !ch.quorum.Holds {
 		// Only a restore or a salvage stops so many. What it has set aside or put into place by now says nothing of what is lost.
@@ -22,12 +23,12 @@ func (ch repairChooser) recommendBesideHeld() (r etcdops.Recommendation, ok bool
 	// etcd adds no member while another is down.
 	others := ch.seats.voters().filter(func(s *seat) bool { return !slices.Contains(held, s.Node) })
 	if nodes := others.listWith(restartable); len(nodes) > 0 {
-		return act(etcdops.ProcedureRestart, nodes[:1], "restart-beside-quorum", "several", len(nodes) > 1, "verified", ch.isVerified(nodes[0])), true
+		return act(nodeops.ProcedureRestart, nodes[:1], "restart-beside-quorum", "several", len(nodes) > 1, "verified", ch.isVerified(nodes[0])), true
 	}
 	isListed := func(node string) bool { _, listed := ch.facts.MemberOf(node); return listed }
 	if nodes := others.listWith(broken); len(nodes) > 0 && !slices.ContainsFunc(held, isListed) && survivesRemoval(ch.quorum) && !ch.causes.has(nodes[0], "new-machine") {
 		cause := ch.causes.listCredible(nodes[0]).nameFirst(func(c etcdops.Cause) bool { return c.Data })
-		return act(etcdops.ProcedureRejoin, nodes[:1], more(nodes, "rejoin", "rejoin-first"), "cause", cause), true
+		return act(nodeops.ProcedureRejoin, nodes[:1], more(nodes, "rejoin", "rejoin-first"), "cause", cause), true
 	}
 	return resume, true
 }

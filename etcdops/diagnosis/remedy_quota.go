@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -36,11 +37,11 @@ func deferAlarm(view clusterView, causes causeList, seats seatList) {
 // forestallAlarm recommends to defragment where a database is over its quota without an alarm, as after the rejoin of
 // the member that raised it. Such a cluster looks healthy only until the next write.
 func forestallAlarm(view clusterView, r etcdops.Recommendation) etcdops.Recommendation {
-	isOver := func(n etcdops.NodeFacts) bool { return n.Endpoint.Healthy && n.QuotaPercent() >= 100 }
+	isOver := func(n nodeops.NodeFacts) bool { return n.Endpoint.Healthy && n.QuotaPercent() >= 100 }
 	if !isAllWell(r) || !slices.ContainsFunc(view.facts.Nodes, isOver) {
 		return r
 	}
-	return act(etcdops.ProcedureDefrag, view.nodes.listMemberNodes(), "defrag-before-alarm")
+	return act(nodeops.ProcedureDefrag, view.nodes.listMemberNodes(), "defrag-before-alarm")
 }
 
 // adviseQuota replaces the recommendation to defragment where the live data alone fills the quota. Deleting what has
@@ -48,7 +49,7 @@ func forestallAlarm(view clusterView, r etcdops.Recommendation) etcdops.Recommen
 func adviseQuota(f etcdops.Facts, nodes nodeList, causes causeList, r etcdops.Recommendation) etcdops.Recommendation {
 	u := f.Usage
 	at := slices.IndexFunc(causes, func(c etcdops.Cause) bool { return c.ID == "nospace-alarm" })
-	if r.Procedure != etcdops.ProcedureDefrag || !u.Overfull() || at < 0 {
+	if r.Procedure != nodeops.ProcedureDefrag || !u.Overfull() || at < 0 {
 		return r
 	}
 	n, _ := f.NodeByName(u.Node)
@@ -92,7 +93,7 @@ func adviseQuota(f etcdops.Facts, nodes nodeList, causes causeList, r etcdops.Re
 			etcdops.FixCommand{Line: "novatui plan defrag --out defrag.json"},
 			etcdops.FixCommand{Line: "novatui apply defrag.json --confirm=" + remote.Quote(f.Config.Cluster)})
 	}
-	return etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: r.Nodes, Why: msg.M(why, "percent", u.LivePercent())}
+	return etcdops.Recommendation{Procedure: nodeops.ProcedureFixCause, Nodes: r.Nodes, Why: msg.M(why, "percent", u.LivePercent())}
 }
 
 // saveBeforeDeleting returns the command that saves a snapshot where kubectl runs, and the file. Its name has the time,
@@ -103,18 +104,18 @@ func saveBeforeDeleting(f etcdops.Facts, node string) (line, file string, err er
 		return "novatui snapshot save " + name, name, nil
 	}
 	n, _ := f.NodeByName(node)
-	return etcdops.Host{Config: f.Config, Facts: n}.SaveByHand(name, f.Auth.NeedsLogin())
+	return nodeops.Host{Config: f.Config, Facts: n}.SaveByHand(name, f.Auth.NeedsLogin())
 }
 
 func describeDeletion(d etcdops.Deletion) []msg.Msg {
-	do := []msg.Msg{msg.M("quota.do.delete", "n", d.Count, "kind", d.Kind, "namespace", d.Namespace, "all", d.Whole, "size", etcdops.SizeText(d.Frees))}
+	do := []msg.Msg{msg.M("quota.do.delete", "n", d.Count, "kind", d.Kind, "namespace", d.Namespace, "all", d.Whole, "size", nodeops.SizeText(d.Frees))}
 	if d.Writer != "" {
 		do = append(do, msg.M("quota.do.stop-writer", "writer", d.Writer))
 	}
 	return do
 }
 
-func describeRaise(n etcdops.NodeFacts, bytes int64) msg.Msg {
+func describeRaise(n nodeops.NodeFacts, bytes int64) msg.Msg {
 	return msg.M("quota.raise", "gib", bytes>>30, "set", n.QuotaSetting(bytes), "path", n.Env.Path)
 }
 
@@ -124,8 +125,8 @@ func findKubectl(f etcdops.Facts) (node, client string, found bool) {
 	asked, ready := false, false
 	for _, n := range f.Nodes {
 		asked, ready = asked || n.Readyz.Asked, ready || n.Readyz.OK
-		if n.Readyz.OK && n.Endpoint.Healthy && (n.Platform == etcdops.PlatformKubeadm || n.Host.Kubeadm != "") {
-			return n.Node, "kubectl --kubeconfig=" + remote.Quote(etcdops.Host{Facts: n}.Path("/etc/kubernetes/admin.conf")), true
+		if n.Readyz.OK && n.Endpoint.Healthy && (n.Platform == nodeops.PlatformKubeadm || n.Host.Kubeadm != "") {
+			return n.Node, "kubectl --kubeconfig=" + remote.Quote(nodeops.Host{Facts: n}.Path("/etc/kubernetes/admin.conf")), true
 		}
 	}
 	return "", cmp.Or(f.Platform().Traits().Client, "kubectl"), ready || !asked
@@ -135,7 +136,7 @@ func findKubectl(f etcdops.Facts) (node, client string, found bool) {
 func raiseQuota(f etcdops.Facts, nodes nodeList, bytes int64) []etcdops.FixCommand {
 	var commands []etcdops.FixCommand
 	for _, node := range nodes.listMemberNodes() {
-		lines := etcdops.Host{Config: f.Config, Facts: nodes.find(node).facts}.RaiseQuota(bytes)
+		lines := nodeops.Host{Config: f.Config, Facts: nodes.find(node).facts}.RaiseQuota(bytes)
 		if lines == nil {
 			return nil
 		}

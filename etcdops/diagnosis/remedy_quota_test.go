@@ -4,14 +4,15 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // TestMemberIsRepairedBeforeItsAlarm: a defragmentation needs every member, so the alarm cannot come first.
 func TestMemberIsRepairedBeforeItsAlarm(t *testing.T) {
-	for want, breakIt := range map[etcdops.Procedure]func(*etcdops.Facts){
-		etcdops.ProcedureReaddress: func(f *etcdops.Facts) { movedHost(f, 2) },
-		etcdops.ProcedureRestart:   func(f *etcdops.Facts) { stopped(f, 2) },
-		etcdops.ProcedureRejoin:    func(f *etcdops.Facts) { journal(crashing(f, 2), 77, saysRunning, saysBadDB) },
+	for want, breakIt := range map[nodeops.Procedure]func(*etcdops.Facts){
+		nodeops.ProcedureReaddress: func(f *etcdops.Facts) { movedHost(f, 2) },
+		nodeops.ProcedureRestart:   func(f *etcdops.Facts) { stopped(f, 2) },
+		nodeops.ProcedureRejoin:    func(f *etcdops.Facts) { journal(crashing(f, 2), 77, saysRunning, saysBadDB) },
 	} {
 		f := cluster(3)
 		breakIt(&f)
@@ -23,7 +24,7 @@ func TestMemberIsRepairedBeforeItsAlarm(t *testing.T) {
 }
 
 func TestQuotaIsExceededWithoutAnAlarm(t *testing.T) {
-	for size, want := range map[int64]etcdops.Procedure{99: etcdops.ProcedureNone, 102: etcdops.ProcedureDefrag} {
+	for size, want := range map[int64]nodeops.Procedure{99: nodeops.ProcedureNone, 102: nodeops.ProcedureDefrag} {
 		f := cluster(3)
 		f.Nodes[0].Endpoint.DBSize, f.Nodes[0].Endpoint.DBSizeQuota = size<<20, 100<<20
 		if v := Diagnose(f); v.Recommended.Procedure != want {

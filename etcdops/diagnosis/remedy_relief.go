@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // What a closer look found is told here: what fills a disk, who slows it, what a clock
@@ -50,7 +51,7 @@ func evidence(node, format string, args ...any) etcdops.Evidence {
 	return etcdops.Evidence{Source: "disk", Node: node, Text: etcdlog.Sanitize(fmt.Sprintf(format, args...))}
 }
 
-func adviseRoom(f etcdops.Facts, c *etcdops.Cause, n etcdops.NodeFacts) {
+func adviseRoom(f etcdops.Facts, c *etcdops.Cause, n nodeops.NodeFacts) {
 	if _, full := n.FullDir(); !full || !n.Room.Looked {
 		return
 	}
@@ -60,12 +61,12 @@ func adviseRoom(f etcdops.Facts, c *etcdops.Cause, n etcdops.NodeFacts) {
 		// A run needs the lease of a majority, for which a full disk may have no room.
 		command := "journalctl --vacuum-size=500M"
 		if relief.Packages {
-			command = etcdops.UseFacts{Kind: etcdops.UsePackages}.ByHand(n.Room)
+			command = nodeops.UseFacts{Kind: nodeops.UsePackages}.ByHand(n.Room)
 		}
-		do = append(do, msg.M("relieve.do.run", "node", n.Node, "size", etcdops.SizeText(relief.Bytes)), msg.M("relieve.do.by-hand", "command", command))
+		do = append(do, msg.M("relieve.do.run", "node", n.Node, "size", nodeops.SizeText(relief.Bytes)), msg.M("relieve.do.by-hand", "command", command))
 	}
 	if n.Data.FreeInodes == 0 || n.WAL.FreeInodes == 0 {
-		do = append(do, msg.M("relieve.do.inodes", "mount", etcdops.Quoted(n.Room.Mount)))
+		do = append(do, msg.M("relieve.do.inodes", "mount", nodeops.Quoted(n.Room.Mount)))
 	}
 	for i, u := range n.Room.Uses {
 		c.Evidence = append(c.Evidence, evidence(n.Node, "%s: %s", humanize.Bytes(uint64(max(u.Bytes, 0))), u.Path)) //nolint:gosec // it is not negative
@@ -74,14 +75,14 @@ func adviseRoom(f etcdops.Facts, c *etcdops.Cause, n etcdops.NodeFacts) {
 		}
 	}
 	if n.Room.Partly {
-		do = append(do, msg.M("relieve.do.partly", "mount", etcdops.Quoted(n.Room.Mount)))
+		do = append(do, msg.M("relieve.do.partly", "mount", nodeops.Quoted(n.Room.Mount)))
 	}
 	c.Do = instead(c.Do, "free-space", do)
 }
 
 // useAdvice says what of something that takes room may go, and how.
-func useAdvice(u etcdops.UseFacts, r etcdops.RoomFacts) msg.Msg {
-	return msg.M("relieve.do."+string(u.Kind), "size", etcdops.SizeText(u.Bytes), "path", u.Path, "quoted", etcdops.Quoted(u.Path),
+func useAdvice(u nodeops.UseFacts, r nodeops.RoomFacts) msg.Msg {
+	return msg.M("relieve.do."+string(u.Kind), "size", nodeops.SizeText(u.Bytes), "path", u.Path, "quoted", nodeops.Quoted(u.Path),
 		"command", u.ByHand(r), "process", u.Process, "pid", u.PID)
 }
 
@@ -90,7 +91,7 @@ func useAdvice(u etcdops.UseFacts, r etcdops.RoomFacts) msg.Msg {
 const muchWritten = 1 << 20
 
 // adviseLoad tells what was seen in the second that was looked at, and claims no more.
-func adviseLoad(c *etcdops.Cause, n etcdops.NodeFacts) {
+func adviseLoad(c *etcdops.Cause, n nodeops.NodeFacts) {
 	l := n.Load
 	if l.Millis == 0 {
 		return
@@ -103,7 +104,7 @@ func adviseLoad(c *etcdops.Cause, n etcdops.NodeFacts) {
 		c.Evidence = append(c.Evidence, wordEvidence("disk", n.Node, msg.M("evidence.writer", "size", humanize.Bytes(uint64(max(w.Bytes, 0))), "process", w.Process, "pid", w.PID))) //nolint:gosec // it is not negative
 	}
 	own, other := l.Own()
-	args := []any{"node", n.Node, "own", etcdops.SizeText(own), "size", etcdops.SizeText(other.Bytes), "process", other.Process, "pid", other.PID}
+	args := []any{"node", n.Node, "own", nodeops.SizeText(own), "size", nodeops.SizeText(other.Bytes), "process", other.Process, "pid", other.PID}
 	said := msg.M("relieve.load.nobody", args...)
 	if other.Bytes >= muchWritten && other.Bytes > own {
 		said = msg.M("relieve.load.other", args...)
@@ -119,12 +120,12 @@ func adviseLoad(c *etcdops.Cause, n etcdops.NodeFacts) {
 	c.Do = append(do, c.Do...)
 }
 
-func adviseClock(f etcdops.Facts, c *etcdops.Cause, n etcdops.NodeFacts) {
+func adviseClock(f etcdops.Facts, c *etcdops.Cause, n nodeops.NodeFacts) {
 	t := n.Time
 	args := []any{"node", n.Node, "service", t.Service}
 	switch {
 	case f.Relief(n.Node).Clock:
-		h := etcdops.Host{Config: f.Config, Facts: n}
+		h := nodeops.Host{Config: f.Config, Facts: n}
 		var lines []string
 		for _, command := range h.SetClock() {
 			lines = append(lines, command.Line())
@@ -152,7 +153,7 @@ func relieved(f etcdops.Facts, causes causeList, r etcdops.Recommendation) etcdo
 	among := r.Nodes
 	why := "relieve"
 	switch {
-	case r.Procedure == etcdops.ProcedureFixCause:
+	case r.Procedure == nodeops.ProcedureFixCause:
 	case isAllWell(r):
 		among, why = listNodeNames(f), "relieve-early"
 	default:
@@ -174,7 +175,7 @@ func relieved(f etcdops.Facts, causes causeList, r etcdops.Recommendation) etcdo
 	if why == "relieve-early" && !slices.ContainsFunc(nodes, func(node string) bool { return causes.has(node, "disk-full") }) {
 		why = "relieve-clock"
 	}
-	return act(etcdops.ProcedureRelieve, nodes, why, "what", reliefParts(f, nodes))
+	return act(nodeops.ProcedureRelieve, nodes, why, "what", reliefParts(f, nodes))
 }
 
 // reliefParts names what novatui can do on the nodes.
@@ -195,10 +196,10 @@ func reliefParts(f etcdops.Facts, nodes []string) []msg.Msg {
 	}
 	var parts []msg.Msg
 	if packages > 0 {
-		parts = append(parts, msg.M("relieve.part.packages", "size", etcdops.SizeText(packages)))
+		parts = append(parts, msg.M("relieve.part.packages", "size", nodeops.SizeText(packages)))
 	}
 	if journal > 0 {
-		parts = append(parts, msg.M("relieve.part.journal", "size", etcdops.SizeText(journal), "days", etcdops.KeepJournalDays))
+		parts = append(parts, msg.M("relieve.part.journal", "size", nodeops.SizeText(journal), "days", nodeops.KeepJournalDays))
 	}
 	if len(clocks) > 0 {
 		parts = append(parts, msg.M("relieve.part.clock", "nodes", clocks))

@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -14,7 +15,7 @@ type repairChooser struct {
 	facts   etcdops.Facts
 	cluster identity
 	hashes  hashComparison
-	younger etcdops.Snapshot
+	younger nodeops.Snapshot
 	nodes   nodeList
 	quorum  etcdops.Quorum
 	causes  causeList
@@ -34,13 +35,13 @@ func (ch repairChooser) withQuorum() etcdops.Recommendation {
 		return r
 	}
 	if len(ch.cluster.superseded) > 0 { // while they serve, somebody may read old data, and write to them
-		return act(etcdops.ProcedureRejoin, ch.cluster.superseded[:1], "given-up", "all", ch.cluster.superseded)
+		return act(nodeops.ProcedureRejoin, ch.cluster.superseded[:1], "given-up", "all", ch.cluster.superseded)
 	}
 	if nodes := ch.seats.listWith(restartable); len(nodes) > 0 {
-		return act(etcdops.ProcedureRestart, nodes[:1], "restart-beside-quorum", "several", len(nodes) > 1, "verified", ch.isVerified(nodes[0]))
+		return act(nodeops.ProcedureRestart, nodes[:1], "restart-beside-quorum", "several", len(nodes) > 1, "verified", ch.isVerified(nodes[0]))
 	}
 	if nodes := ch.listMoved(); len(nodes) > 0 {
-		return act(etcdops.ProcedureReaddress, nodes, "readdress")
+		return act(nodeops.ProcedureReaddress, nodes, "readdress")
 	}
 	if nodes := ch.seats.listWith(fixable); len(nodes) > 0 {
 		return ch.recommendFix(nodes)
@@ -61,7 +62,7 @@ func (ch repairChooser) withQuorum() etcdops.Recommendation {
 			return ch.letJoin(nodes[:1])
 		}
 		cause := ch.causes.listCredible(nodes[0]).nameFirst(func(c etcdops.Cause) bool { return c.Data })
-		return act(etcdops.ProcedureRejoin, nodes[:1], more(nodes, "rejoin", "rejoin-first"), "cause", cause)
+		return act(nodeops.ProcedureRejoin, nodes[:1], more(nodes, "rejoin", "rejoin-first"), "cause", cause)
 	}
 	if nodes := ch.seats.listWith(failing); len(nodes) > 0 {
 		return ch.describeFailing(nodes)
@@ -73,9 +74,9 @@ func (ch repairChooser) withQuorum() etcdops.Recommendation {
 func (ch repairChooser) recommendFix(nodes []string) etcdops.Recommendation {
 	switch {
 	case ch.causes.provesBadData(nodes[0], ch.hashes):
-		return act(etcdops.ProcedureFixCause, nodes, "fix-first", "cause", ch.causes.nameOutside(nodes[0]))
+		return act(nodeops.ProcedureFixCause, nodes, "fix-first", "cause", ch.causes.nameOutside(nodes[0]))
 	case lacksKubernetesDir(ch.facts, nodes[0]):
-		return act(etcdops.ProcedureJoin, nodes[:1], "join-files")
+		return act(nodeops.ProcedureJoin, nodes[:1], "join-files")
 	}
 	return ch.fixThenRestart(nodes, "fix-outside")
 }
@@ -84,7 +85,7 @@ func (ch repairChooser) recommendFix(nodes []string) etcdops.Recommendation {
 // still be wrong.
 func (ch repairChooser) nothingBroken() etcdops.Recommendation {
 	if len(ch.facts.OutOfSpace()) > 0 && ch.canMakeRoom() {
-		return act(etcdops.ProcedureDefrag, ch.nodes.listMemberNodes(), "defrag")
+		return act(nodeops.ProcedureDefrag, ch.nodes.listMemberNodes(), "defrag")
 	}
 	// Every cause outside the data will hurt, but for those that etcd lives with while it runs.
 	hurts := func(c etcdops.Cause) bool { return c.ID != "clock-skew" && c.ID != "slow-disk" }
@@ -92,7 +93,7 @@ func (ch repairChooser) nothingBroken() etcdops.Recommendation {
 		return c.healthy && slices.ContainsFunc(ch.causes.listOutside(c.facts.Node), hurts)
 	})
 	if len(ailing) > 0 {
-		return act(etcdops.ProcedureFixCause, ailing, "fix-while-healthy", "cause", ch.causes.nameOutside(ailing[0]))
+		return act(nodeops.ProcedureFixCause, ailing, "fix-while-healthy", "cause", ch.causes.nameOutside(ailing[0]))
 	}
 	if ch.causes.contains("data-inconsistent") {
 		return unsafeTo("alarm-corrupt")
@@ -113,9 +114,9 @@ func (ch repairChooser) nothingBroken() etcdops.Recommendation {
 	}
 	away := ch.nodes.listNames(func(c *nodeCase) bool { return !c.facts.Reachable })
 	if len(away) > 0 {
-		return act(etcdops.ProcedureFixCause, away, "host-away")
+		return act(nodeops.ProcedureFixCause, away, "host-away")
 	}
-	leaderless := ch.seats.filter(func(s *seat) bool { return s.listed && s.State == etcdops.StateNoQuorum })
+	leaderless := ch.seats.filter(func(s *seat) bool { return s.listed && s.State == nodeops.StateNoQuorum })
 	if crashing := leaderless.filter(ch.isBetweenCrashes); len(crashing) > 0 {
 		return ch.recommendFix(crashing.listNodes())
 	}
@@ -123,7 +124,7 @@ func (ch repairChooser) nothingBroken() etcdops.Recommendation {
 		return unsafeTo("no-leader-there", "nodes", leaderless.listNodes())
 	}
 	if nodes := listExpiring(ch.facts); len(nodes) > 0 {
-		return act(etcdops.ProcedureRenew, nodes, "renew-soon")
+		return act(nodeops.ProcedureRenew, nodes, "renew-soon")
 	}
 	return allWell(ch.nodes)
 }
@@ -186,7 +187,7 @@ func (ch repairChooser) withoutQuorum(sources *sourceChooser) etcdops.Recommenda
 func (ch repairChooser) reachFirst(nodes []string) etcdops.Recommendation {
 	explained := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return len(ch.causes.listOutside(node)) == 0 })
 	if len(explained) > 0 {
-		return act(etcdops.ProcedureFixCause, explained, "fix-only", "cause", ch.causes.nameOutside(explained[0]))
+		return act(nodeops.ProcedureFixCause, explained, "fix-only", "cause", ch.causes.nameOutside(explained[0]))
 	}
 	return unsafeTo("unqueried", "nodes", nodes)
 }
@@ -196,7 +197,7 @@ func (ch repairChooser) reachFirst(nodes []string) etcdops.Recommendation {
 func (ch repairChooser) describeFailing(nodes []string) etcdops.Recommendation {
 	failed := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool {
 		n, _ := ch.facts.NodeByName(node)
-		return n.Service.State == etcdops.ServiceStopping
+		return n.Service.State == nodeops.ServiceStopping
 	})
 	if len(failed) == 0 {
 		return unsafeTo("stopping", "nodes", nodes)
@@ -209,7 +210,7 @@ func (ch repairChooser) fixThenRestart(nodes []string, why string) etcdops.Recom
 	if !all(nodes, func(node string) bool { return mayRestart(ch.facts, ch.quorum, ch.seats.find(node)) }) {
 		why = "fix-only"
 	}
-	return act(etcdops.ProcedureFixCause, nodes, why, "cause", ch.causes.nameOutside(nodes[0]))
+	return act(nodeops.ProcedureFixCause, nodes, why, "cause", ch.causes.nameOutside(nodes[0]))
 }
 
 // awaitElsewhere advises where quorum needs members on none of our nodes, which cannot be removed without it. available
@@ -219,7 +220,7 @@ func (ch repairChooser) awaitElsewhere(available int) etcdops.Recommendation {
 	if len(sources) == 0 || available+len(away) < ch.quorum.Needed || !all(away, func(s *seat) bool { return isUnstartedElsewhere(s.Member) }) {
 		return unsafeTo("elsewhere-no-quorum")
 	}
-	return act(etcdops.ProcedureFixCause, nil, "start-unstarted", "source", remote.Quote(sources[0]))
+	return act(nodeops.ProcedureFixCause, nil, "start-unstarted", "source", remote.Quote(sources[0]))
 }
 
 // oldMajorityGone: too few members can come back as they are.
@@ -228,10 +229,10 @@ func (ch repairChooser) oldMajorityGone(sources *sourceChooser) etcdops.Recommen
 		return sources.salvageOrRestore(nodes)
 	}
 	if nodes := ch.seats.listWith(restartable); len(nodes) > 0 {
-		return act(etcdops.ProcedureRestart, nodes, "restart-to-see")
+		return act(nodeops.ProcedureRestart, nodes, "restart-to-see")
 	}
 	if nodes := ch.seats.listWith(fixable); len(nodes) > 0 {
-		return act(etcdops.ProcedureFixCause, nodes, "fix-first", "cause", ch.causes.nameOutside(nodes[0]))
+		return act(nodeops.ProcedureFixCause, nodes, "fix-first", "cause", ch.causes.nameOutside(nodes[0]))
 	}
 	if nodes := ch.seats.listWith(joining); len(nodes) > 0 {
 		return ch.wait(nodes)
@@ -261,7 +262,7 @@ func (ch repairChooser) upButNoLeader() etcdops.Recommendation {
 // restartForQuorum recommends the restart that brings quorum back, and says whether the databases were verified.
 func (ch repairChooser) restartForQuorum() etcdops.Recommendation {
 	nodes := ch.seats.listWith(restartable)
-	return act(etcdops.ProcedureRestart, nodes, "restart-quorum", "needed", ch.quorum.Needed, "several", len(nodes) > 1, "verified", all(nodes, ch.isVerified))
+	return act(nodeops.ProcedureRestart, nodes, "restart-quorum", "needed", ch.quorum.Needed, "several", len(nodes) > 1, "verified", all(nodes, ch.isVerified))
 }
 
 // isVerified reports whether the database of a node's member was read and is intact.
@@ -278,30 +279,30 @@ func (ch repairChooser) rebuiltMoved(moved []string) (r etcdops.Recommendation, 
 	if len(moved) == 0 || len(sources) == 0 || len(listCurable(ch.causes, ch.seats)) > len(moved) || len(ch.seats.voters().with(unseen, elsewhere)) > 0 {
 		return r, false
 	}
-	return act(etcdops.ProcedureSalvage, sources[:1], "salvage-moved", "source", sources[0], "moved", moved), true
+	return act(nodeops.ProcedureSalvage, sources[:1], "salvage-moved", "source", sources[0], "moved", moved), true
 }
 
 // letJoin: a machine without etcd becomes a member, again or for the first time.
 func (ch repairChooser) letJoin(nodes []string) etcdops.Recommendation {
 	if ch.nodes.find(nodes[0]).listed {
-		return act(etcdops.ProcedureJoin, nodes, "join-again")
+		return act(nodeops.ProcedureJoin, nodes, "join-again")
 	}
-	return act(etcdops.ProcedureJoin, nodes, "join")
+	return act(nodeops.ProcedureJoin, nodes, "join")
 }
 
 // allWell: there is nothing to do.
 func allWell(nodes nodeList) etcdops.Recommendation {
 	for _, c := range nodes {
 		if c.notNeeded && !needsNoMember(c) {
-			return act(etcdops.ProcedureNone, nil, "healthy-spare", "node", c.facts.Node)
+			return act(nodeops.ProcedureNone, nil, "healthy-spare", "node", c.facts.Node)
 		}
 	}
-	return act(etcdops.ProcedureNone, nil, "healthy")
+	return act(nodeops.ProcedureNone, nil, "healthy")
 }
 
 // isAllWell reports whether a recommendation is that of allWell.
 func isAllWell(r etcdops.Recommendation) bool {
-	return r.Procedure == etcdops.ProcedureNone && strings.HasPrefix(r.Why.ID, "diagnosis.rec.healthy")
+	return r.Procedure == nodeops.ProcedureNone && strings.HasPrefix(r.Why.ID, "diagnosis.rec.healthy")
 }
 
 // To wait is an advice only as long as something goes on. How long that may take, in seconds, stands here.
@@ -327,22 +328,22 @@ func (ch repairChooser) wait(nodes []string) etcdops.Recommendation {
 		}
 		since := c.facts.Service.SinceSeconds
 		young = young || since < findsFor
-		if s.State != etcdops.StateLearner || !ch.quorum.Holds || s.Member.ID == "" {
+		if s.State != nodeops.StateLearner || !ch.quorum.Holds || s.Member.ID == "" {
 			continue
 		}
 		about := ch.facts.WithEtcdctl("member", c.memberName(), "id", s.Member.ID, "minutes", since/60)
 		inSync := hasMost(ch.facts, ch.cluster, c)
 		switch {
 		case inSync && since >= promotedAfter:
-			return act(etcdops.ProcedureFixCause, []string{s.Node}, "promote", about...)
+			return act(nodeops.ProcedureFixCause, []string{s.Node}, "promote", about...)
 		case !inSync && since >= learnsFor:
-			return act(etcdops.ProcedureFixCause, []string{s.Node}, "learner-stuck", about...)
+			return act(nodeops.ProcedureFixCause, []string{s.Node}, "learner-stuck", about...)
 		}
 	}
 	if !ch.quorum.Holds && !young {
 		return unsafeTo("no-leader")
 	}
-	return act(etcdops.ProcedureNone, nil, "wait", "waiting", nodes)
+	return act(nodeops.ProcedureNone, nil, "wait", "waiting", nodes)
 }
 
 // hasMost is etcd's own condition for a promotion: the learner has nine tenths of the log

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
@@ -23,7 +24,7 @@ type sourceChooser struct {
 // restoreFrom recommends to restore all nodes from a file whose data is as of a moment.
 func (sc *sourceChooser) restoreFrom(node, path string, asOf time.Time, why string, pairs ...any) etcdops.Recommendation {
 	pairs = append(pairs, "node", etcdops.DescribeNode(node), "path", path, "time", shortTime(asOf))
-	r := act(etcdops.ProcedureRestore, listNodeNames(sc.facts), why, pairs...)
+	r := act(nodeops.ProcedureRestore, listNodeNames(sc.facts), why, pairs...)
 	r.Snapshot = nodepath.Join(node, path)
 	return r
 }
@@ -35,12 +36,12 @@ func (sc *sourceChooser) salvageOrRestore(intact []string) etcdops.Recommendatio
 	behind, args := objects > 0, []any{"behind", first, "n", objects}
 	switch {
 	case behind && newer.Kind != etcddb.Snapshot && slices.Contains(intact, newer.Node):
-		return act(etcdops.ProcedureSalvage, []string{newer.Node}, "salvage-newer", append(args, "source", newer.Node)...)
+		return act(nodeops.ProcedureSalvage, []string{newer.Node}, "salvage-newer", append(args, "source", newer.Node)...)
 	case behind && newer.Path != "":
 		sc.fromOwn = newer.Kind == etcddb.Data
 		return sc.restoreFrom(newer.Node, newer.Path, newer.Moment(), "restore-newer", args...)
 	}
-	return act(etcdops.ProcedureSalvage, intact[:1], "salvage", "source", first)
+	return act(nodeops.ProcedureSalvage, intact[:1], "salvage", "source", first)
 }
 
 // withoutSoundMember recommends a restore. Without a verified copy, stale members and their own database files come first.
@@ -93,14 +94,14 @@ func (sc *sourceChooser) insteadOfReplacement() etcdops.Recommendation {
 // withoutVerifiedCopy advises where only a restore helps, and no copy is both verified and trusted.
 func (sc *sourceChooser) withoutVerifiedCopy() etcdops.Recommendation {
 	list := sc.facts.Snapshots()
-	mayServe := func(s etcdops.Snapshot) bool { return s.Usable() && !s.Foreign }
+	mayServe := func(s nodeops.Snapshot) bool { return s.Usable() && !s.Foreign }
 	switch {
 	case slices.ContainsFunc(list, mayServe) && !sc.replaced.is:
-		return act(etcdops.ProcedureRestore, listNodeNames(sc.facts), "restore-unverified")
+		return act(nodeops.ProcedureRestore, listNodeNames(sc.facts), "restore-unverified")
 	case sc.facts.Copies.LookedAt.IsZero() && !sc.replaced.is:
-		return act(etcdops.ProcedureRestore, listNodeNames(sc.facts), "restore-unsearched")
+		return act(nodeops.ProcedureRestore, listNodeNames(sc.facts), "restore-unsearched")
 	}
-	isLocal := func(s etcdops.Snapshot) bool { return s.Node == etcdops.LocalNode }
+	isLocal := func(s nodeops.Snapshot) bool { return s.Node == etcdops.LocalNode }
 	r := unsafeTo("no-copy", "unread", unreadSince(sc.facts, time.Time{}))
 	if len(sc.facts.Copies.Unsearched) > 0 {
 		r = unsafeTo("no-copy-yet", "unread", unreadSince(sc.facts, time.Time{}))
@@ -129,7 +130,7 @@ func unreadSince(f etcdops.Facts, at time.Time) msg.Msg {
 
 // isAbandoned reports whether a source (NODE:PATH) is of a history that the members have left.
 func (sc *sourceChooser) isAbandoned(source string) bool {
-	return slices.ContainsFunc(sc.facts.Snapshots(), func(s etcdops.Snapshot) bool {
+	return slices.ContainsFunc(sc.facts.Snapshots(), func(s nodeops.Snapshot) bool {
 		return nodepath.Join(s.Node, s.Path) == source && s.Descent == etcddb.OfOther
 	})
 }
@@ -137,17 +138,17 @@ func (sc *sourceChooser) isAbandoned(source string) bool {
 // addRecovery makes a restore get back the writes that no snapshot has, where the members' files may still have them.
 func (sc *sourceChooser) addRecovery(r etcdops.Recommendation) etcdops.Recommendation {
 	switch {
-	case r.Procedure == etcdops.ProcedureRestore && sc.canReplay(r.Snapshot):
+	case r.Procedure == nodeops.ProcedureRestore && sc.canReplay(r.Snapshot):
 		r = addReplay(r)
 	case sc.replaced.is || !sc.facts.CanRescue():
-	case r.Procedure == etcdops.ProcedureRestore && sc.isAbandoned(r.Snapshot):
-		r = act(etcdops.ProcedureRestore, listNodeNames(sc.facts), "rescue-abandoned", "source", r.Snapshot)
+	case r.Procedure == nodeops.ProcedureRestore && sc.isAbandoned(r.Snapshot):
+		r = act(nodeops.ProcedureRestore, listNodeNames(sc.facts), "rescue-abandoned", "source", r.Snapshot)
 		r.Recovery, sc.fromOwn = etcdops.RecoveryRescue, false
-	case r.Procedure == etcdops.ProcedureRestore:
+	case r.Procedure == nodeops.ProcedureRestore:
 		r = addNote(r, msg.M("recovery.rec.may-rescue"))
 	case sc.fromOwn:
 	case r.LacksSnapshot && len(sc.facts.Copies.Unsearched) == 0:
-		r = act(etcdops.ProcedureRestore, listNodeNames(sc.facts), "rescue")
+		r = act(nodeops.ProcedureRestore, listNodeNames(sc.facts), "rescue")
 		r.Recovery, r.LacksSnapshot = etcdops.RecoveryRescue, true
 	}
 	return r
@@ -173,7 +174,7 @@ func (sc *sourceChooser) canReplay(source string) bool {
 			readable.Nodes[i].WAL.FirstEntry = 0
 		}
 	}
-	return slices.ContainsFunc(sc.facts.Snapshots(), func(s etcdops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == source && readable.CanReplay(s) })
+	return slices.ContainsFunc(sc.facts.Snapshots(), func(s nodeops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == source && readable.CanReplay(s) })
 }
 
 // PassedOver reports whether a member is no source for a salvage: it failed one, or its history is a prefix
@@ -189,7 +190,7 @@ func isBootstrappedAnew(f etcdops.Facts, node string) bool {
 	own, _ := f.Copies.Of(node)
 	n, _ := f.NodeByName(node)
 	return max(own.Revision, n.Endpoint.Revision) == 1 && !n.Endpoint.Healthy && n.Log.Term <= 1 &&
-		slices.ContainsFunc(f.Nodes, func(other etcdops.NodeFacts) bool { return other.Log.SeenRevision > 1 })
+		slices.ContainsFunc(f.Nodes, func(other nodeops.NodeFacts) bool { return other.Log.SeenRevision > 1 })
 }
 
 // findNewerCopy returns the member's database or the trusted snapshot that has all that a member has, and
@@ -218,7 +219,7 @@ func findNewerCopy(f etcdops.Facts, node string) (newer etcdops.Copy, objects in
 
 // explainSource adds to a restore or a salvage which sources are skipped, and why.
 func explainSource(f etcdops.Facts, r etcdops.Recommendation) etcdops.Recommendation {
-	if r.Procedure != etcdops.ProcedureRestore && r.Procedure != etcdops.ProcedureSalvage && !r.Unsafe {
+	if r.Procedure != nodeops.ProcedureRestore && r.Procedure != nodeops.ProcedureSalvage && !r.Unsafe {
 		return r
 	}
 	if later, ok := findAbandonedSource(f, r.Snapshot); ok {
@@ -236,13 +237,13 @@ func explainSource(f etcdops.Facts, r etcdops.Recommendation) etcdops.Recommenda
 }
 
 // findAbandonedSource returns a source that is later than the chosen one (NODE:PATH), and was passed over for its history.
-func findAbandonedSource(f etcdops.Facts, chosen string) (etcdops.Snapshot, bool) {
+func findAbandonedSource(f etcdops.Facts, chosen string) (nodeops.Snapshot, bool) {
 	list := f.Snapshots()
-	at := slices.IndexFunc(list, func(s etcdops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == chosen })
+	at := slices.IndexFunc(list, func(s nodeops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == chosen })
 	for _, s := range list[at+1:] {
 		if at >= 0 && s.Descent == etcddb.OfOther && s.Trusted() && cmp.Or(s.Time().Compare(list[at].Time()), cmp.Compare(s.Revision, list[at].Revision)) > 0 {
 			return s, true
 		}
 	}
-	return etcdops.Snapshot{}, false
+	return nodeops.Snapshot{}, false
 }

@@ -10,8 +10,8 @@ import (
 
 	"go.etcd.io/etcd/api/v3/version"
 
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // makeSamples set to a folder breaks etcd anew in every way and writes what it
@@ -61,7 +61,7 @@ func tidy(m *realMember, lines []string) []string {
 	frames := 0
 	seen := map[string]int{}
 	for i, l := range lines {
-		if p := etcdlog.Parse(etcdops.LogLine{N: i + 1, Text: l}); p.Structured {
+		if p := etcdlog.Parse(nodeops.LogLine{N: i + 1, Text: l}); p.Structured {
 			key := regexp.MustCompile(`[0-9]+`).ReplaceAllString(p.Msg+"\x00"+p.Err, "0")
 			if seen[key]++; seen[key] > keepAlike {
 				continue

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 const memberDB = "/var/lib/etcd/member/snap/db"
@@ -27,11 +28,11 @@ func loneSurvivor(to etcddb.Relation) etcdops.Facts {
 func TestNoSalvageFromAPrefix(t *testing.T) {
 	objects := etcddb.Only{Changes: 3, Objects: []string{"/registry/configmaps/default/a"}}
 	v := Diagnose(loneSurvivor(etcddb.Relation{Line: etcddb.Older, Second: objects}))
-	if r := v.Recommended; r.Procedure != etcdops.ProcedureRestore || r.Snapshot != "master-2:"+memberDB {
+	if r := v.Recommended; r.Procedure != nodeops.ProcedureRestore || r.Snapshot != "master-2:"+memberDB {
 		t.Errorf("the survivor is behind: %+v", r)
 	}
 	checkWords(t, v)
-	if r := Diagnose(loneSurvivor(etcddb.Relation{Line: etcddb.Same})).Recommended; r.Procedure != etcdops.ProcedureSalvage {
+	if r := Diagnose(loneSurvivor(etcddb.Relation{Line: etcddb.Same})).Recommended; r.Procedure != nodeops.ProcedureSalvage {
 		t.Errorf("the survivor has everything: %+v", r)
 	}
 }
@@ -41,14 +42,14 @@ func TestSalvagePrefersTheNewerDatabaseAmongEqualWALs(t *testing.T) {
 		f := cluster(5)
 		for i, end := range []uint64{firstEnd, 70} {
 			stopped(&f, i+1)
-			f.Nodes[i].Log = etcdops.LogFacts{ClusterID: "c", Term: 3, Index: end}
+			f.Nodes[i].Log = nodeops.LogFacts{ClusterID: "c", Term: 3, Index: end}
 			own := etcddb.Copy{Node: f.Nodes[i].Node, Kind: etcddb.Data, Path: memberDB, Condition: etcddb.Whole, Revision: int64(50 + i)}
 			f.Copies.List = append(f.Copies.List, etcdops.Copy{Copy: own})
 		}
 		for node := 3; node <= 5; node++ {
 			badDB(&f, node)
 		}
-		if r := Diagnose(f).Recommended; r.Procedure != etcdops.ProcedureSalvage || r.Nodes[0] != want {
+		if r := Diagnose(f).Recommended; r.Procedure != nodeops.ProcedureSalvage || r.Nodes[0] != want {
 			t.Errorf("want a salvage from %s, got %+v", want, r)
 		}
 	}

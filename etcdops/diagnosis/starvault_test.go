@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/starvault"
 )
 
@@ -15,11 +16,11 @@ func TestStarVaultOutageDoesNotCallAFailingEtcdHealthy(t *testing.T) {
 	facts := etcdops.Facts{StarVault: starvault.Cluster{
 		Logins: starvault.LoginsFailing, Servers: []starvault.Server{{Health: starvault.Health{Node: "m1", State: starvault.Sealed}}},
 	}}
-	v := etcdops.Verdict{State: etcdops.ClusterQuorumLost, Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureRenew}}
+	v := etcdops.Verdict{State: etcdops.ClusterQuorumLost, Recommended: etcdops.Recommendation{Procedure: nodeops.ProcedureRenew}}
 	addStarVault(&v, facts)
 	got := msg.New("en").T("starvault.list", "items", v.StarVault.Warnings())
 	if !strings.HasPrefix(got, "Logins through StarVault fail: StarVault is sealed on 1 of 1 node.") || !strings.Contains(got, "only StarVault can sign") ||
-		v.Recommended.Procedure != etcdops.ProcedureRenew {
+		v.Recommended.Procedure != nodeops.ProcedureRenew {
 		t.Errorf("%s; recommended: %s", got, v.Recommended.Procedure)
 	}
 }
@@ -39,7 +40,7 @@ func TestSealedVaultIsNoOutageWhereKubernetesDoesNotUseIt(t *testing.T) {
 		}}
 		for node, flags := range map[string]string{"m1": "--v=2", "m2": flags} {
 			parsed := controlplane.ParseManifest("kube-apiserver.yaml", fmt.Appendf(nil, manifest, flags))
-			facts.Nodes = append(facts.Nodes, etcdops.NodeFacts{Node: node})
+			facts.Nodes = append(facts.Nodes, nodeops.NodeFacts{Node: node})
 			facts.ControlPlane.Nodes = append(facts.ControlPlane.Nodes, controlplane.Node{Name: node, Manifests: []controlplane.Manifest{parsed}})
 		}
 		var v etcdops.Verdict
@@ -48,7 +49,7 @@ func TestSealedVaultIsNoOutageWhereKubernetesDoesNotUseIt(t *testing.T) {
 		if v.StarVault.Outage.Zero() == outage || !strings.Contains(got, "sealed on 1 of 1") || !strings.Contains(got, "starvault unseal") {
 			t.Errorf("%s: %s", flags, got)
 		}
-		facts.Nodes = append(facts.Nodes, etcdops.NodeFacts{Node: "unreachable"})
+		facts.Nodes = append(facts.Nodes, nodeops.NodeFacts{Node: "unreachable"})
 		if addStarVault(&v, facts); v.StarVault.Outage.Zero() {
 			t.Errorf("%s: an API server that was not read may use StarVault", flags)
 		}

@@ -8,6 +8,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 // alone makes a node serve an empty cluster of its own.
@@ -15,12 +17,12 @@ func alone(f *etcdops.Facts, i int) {
 	e := &f.Nodes[i-1].Endpoint
 	e.ClusterID, e.Healthy, e.LeaderID, e.MemberID = "1933c456561ccf3a", true, "b00b", "b00b"
 	e.Revision, e.RaftIndex, e.Applied, e.RaftTerm, e.Hash = 1, 4, 4, 2, ""
-	e.OwnMembers = []etcdops.Member{{ID: "b00b", Name: f.Nodes[i-1].Env.Name(), PeerURLs: f.Nodes[i-1].Env.PeerURLs()}}
+	e.OwnMembers = []nodeops.Member{{ID: "b00b", Name: f.Nodes[i-1].Env.Name(), PeerURLs: f.Nodes[i-1].Env.PeerURLs()}}
 }
 
 // another makes nodes the members of a cluster of their own, which is in order.
 func another(f *etcdops.Facts, nodes ...int) {
-	var own []etcdops.Member
+	var own []nodeops.Member
 	for _, i := range nodes {
 		own = append(own, f.Members[i-1])
 	}
@@ -39,62 +41,62 @@ func TestMemberStates(t *testing.T) {
 	for _, c := range []struct {
 		name        string
 		breakIt     func(f *etcdops.Facts)
-		want        etcdops.MemberState
+		want        nodeops.MemberState
 		sound, know bool
 	}{
-		{"healthy", func(*etcdops.Facts) {}, etcdops.StateHealthy, true, true},
+		{"healthy", func(*etcdops.Facts) {}, nodeops.StateHealthy, true, true},
 		{"learner", func(f *etcdops.Facts) {
 			f.Members[1].Learner = true
 			e := &f.Nodes[1].Endpoint
 			e.Learner, e.Healthy, e.HealthError = true, false, "etcdserver: rpc not supported for learner"
-		}, etcdops.StateLearner, true, true},
+		}, nodeops.StateLearner, true, true},
 		{"unstarted", func(f *etcdops.Facts) {
 			f.Members[1].Name = ""
 			empty(stopped(f, 2))
-		}, etcdops.StateUnstarted, false, false},
-		{"starting", func(f *etcdops.Facts) { down(f, 2, etcdops.ServiceStarting, "success", "", 0, 0) }, etcdops.StateStarting, false, false},
-		{"retrying", func(f *etcdops.Facts) { weird(f, 2) }, etcdops.StateStarting, false, false},
-		{"failed", func(f *etcdops.Facts) { killLooped(f, 2) }, etcdops.StateFailed, true, true},
-		{"stopped", func(f *etcdops.Facts) { stopped(f, 2) }, etcdops.StateStopped, true, true},
-		{"stopped, data gone", func(f *etcdops.Facts) { empty(stopped(f, 2)) }, etcdops.StateStopped, false, true},
-		{"stopped, data not readable", func(f *etcdops.Facts) { stopped(f, 2).Data.Error = "permission denied" }, etcdops.StateStopped, false, false},
-		{"silent", func(f *etcdops.Facts) { silent(f, 2) }, etcdops.StateNotAnswering, false, false},
-		{"suspended", func(f *etcdops.Facts) { hung(f, 2) }, etcdops.StateNotAnswering, true, true},
+		}, nodeops.StateUnstarted, false, false},
+		{"starting", func(f *etcdops.Facts) { down(f, 2, nodeops.ServiceStarting, "success", "", 0, 0) }, nodeops.StateStarting, false, false},
+		{"retrying", func(f *etcdops.Facts) { weird(f, 2) }, nodeops.StateStarting, false, false},
+		{"failed", func(f *etcdops.Facts) { killLooped(f, 2) }, nodeops.StateFailed, true, true},
+		{"stopped", func(f *etcdops.Facts) { stopped(f, 2) }, nodeops.StateStopped, true, true},
+		{"stopped, data gone", func(f *etcdops.Facts) { empty(stopped(f, 2)) }, nodeops.StateStopped, false, true},
+		{"stopped, data not readable", func(f *etcdops.Facts) { stopped(f, 2).Data.Error = "permission denied" }, nodeops.StateStopped, false, false},
+		{"silent", func(f *etcdops.Facts) { silent(f, 2) }, nodeops.StateNotAnswering, false, false},
+		{"suspended", func(f *etcdops.Facts) { hung(f, 2) }, nodeops.StateNotAnswering, true, true},
 		{"reads fail", func(f *etcdops.Facts) {
 			f.Nodes[1].Endpoint.Healthy, f.Nodes[1].Endpoint.HealthError = false, "context deadline exceeded"
-		}, etcdops.StateNotAnswering, false, false},
-		{"no quorum", func(f *etcdops.Facts) { stopped(f, 1); stopped(f, 3); noLeader(f) }, etcdops.StateNoQuorum, true, true},
+		}, nodeops.StateNotAnswering, false, false},
+		{"no quorum", func(f *etcdops.Facts) { stopped(f, 1); stopped(f, 3); noLeader(f) }, nodeops.StateNoQuorum, true, true},
 		{"no quorum, still naming the old leader", func(f *etcdops.Facts) {
 			stopped(f, 1)
 			stopped(f, 3)
 			noLeader(f)
 			f.Nodes[1].Endpoint.LeaderID = "a001"
-		}, etcdops.StateNoQuorum, true, true},
+		}, nodeops.StateNoQuorum, true, true},
 		{"removed", func(f *etcdops.Facts) {
 			journal(crashing(f, 2), 77, saysRunning, saysRemoved)
 			f.Members = slices.Delete(f.Members, 1, 2)
-		}, etcdops.StateRemoved, false, true},
-		{"unreachable", func(f *etcdops.Facts) { unreachable(f, 2) }, etcdops.StateUnreachable, false, false},
+		}, nodeops.StateRemoved, false, true},
+		{"unreachable", func(f *etcdops.Facts) { unreachable(f, 2) }, nodeops.StateUnreachable, false, false},
 		{"unreachable by SSH, etcd well", func(f *etcdops.Facts) {
 			e := f.Nodes[1].Endpoint
 			unreachable(f, 2)
 			e.Via = "master-1"
 			f.Nodes[1].Endpoint = e
-		}, etcdops.StateHealthy, true, true},
-		{"wrong cluster", func(f *etcdops.Facts) { alone(f, 2) }, etcdops.StateWrongCluster, false, true},
-		{"inconsistent", func(f *etcdops.Facts) { f.Nodes[1].Endpoint.Hash = "bad" }, etcdops.StateInconsistent, false, true},
+		}, nodeops.StateHealthy, true, true},
+		{"wrong cluster", func(f *etcdops.Facts) { alone(f, 2) }, nodeops.StateWrongCluster, false, true},
+		{"inconsistent", func(f *etcdops.Facts) { f.Nodes[1].Endpoint.Hash = "bad" }, nodeops.StateInconsistent, false, true},
 		{"nothing known of the unit", func(f *etcdops.Facts) {
 			n := silent(f, 2)
-			n.Service, n.Running = etcdops.ServiceFacts{}, nil
-		}, etcdops.StateUnknown, false, false},
+			n.Service, n.Running = nodeops.ServiceFacts{}, nil
+		}, nodeops.StateUnknown, false, false},
 		{"waiting for quorum", func(f *etcdops.Facts) {
 			stopped(f, 1)
 			stopped(f, 3)
-			n := down(f, 2, etcdops.ServiceStarting, "success", "", 0, 0)
+			n := down(f, 2, nodeops.ServiceStarting, "success", "", 0, 0)
 			n.Service.MainPID = 1002
 			journal(n, 1002, saysRunning, saysElection)
 			noLeader(f)
-		}, etcdops.StateStarting, true, true},
+		}, nodeops.StateStarting, true, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			f := cluster(3)
@@ -105,7 +107,7 @@ func TestMemberStates(t *testing.T) {
 				t.Errorf("got %s sound=%v known=%v, want %s sound=%v known=%v\n%s",
 					m.State, m.Sound, m.SoundKnown, c.want, c.sound, c.know, describe(v))
 			}
-			if m.Healthy != (m.State == etcdops.StateHealthy) {
+			if m.Healthy != (m.State == nodeops.StateHealthy) {
 				t.Errorf("healthy=%v in state %s", m.Healthy, m.State)
 			}
 			checkWords(t, v)
@@ -155,51 +157,51 @@ func TestOutsideCauses(t *testing.T) {
 	yes, no := true, false
 	for _, c := range []struct {
 		name, cause string
-		breakIt     func(n *etcdops.NodeFacts)
+		breakIt     func(n *nodeops.NodeFacts)
 	}{
-		{"expired certificate", "cert-expired", func(n *etcdops.NodeFacts) {
-			n.Certs = []etcdops.CertFacts{{Path: "/p.pem", Use: "peer", NotBefore: when.AddDate(-1, 0, 0), NotAfter: when.Add(-time.Hour), KeyMatches: &yes}}
+		{"expired certificate", "cert-expired", func(n *nodeops.NodeFacts) {
+			n.Certs = []nodeops.CertFacts{{Path: "/p.pem", Use: "peer", NotBefore: when.AddDate(-1, 0, 0), NotAfter: when.Add(-time.Hour), KeyMatches: &yes}}
 		}},
-		{"certificate of tomorrow", "cert-expired", func(n *etcdops.NodeFacts) {
-			n.Certs = []etcdops.CertFacts{{Path: "/p.pem", Use: "server", NotBefore: when.Add(time.Hour), NotAfter: when.AddDate(1, 0, 0)}}
+		{"certificate of tomorrow", "cert-expired", func(n *nodeops.NodeFacts) {
+			n.Certs = []nodeops.CertFacts{{Path: "/p.pem", Use: "server", NotBefore: when.Add(time.Hour), NotAfter: when.AddDate(1, 0, 0)}}
 		}},
-		{"key of another certificate", "cert-bad", func(n *etcdops.NodeFacts) {
-			n.Certs = []etcdops.CertFacts{{Path: "/p.pem", Use: "peer", NotBefore: when.Add(-time.Hour), NotAfter: when.AddDate(1, 0, 0), KeyMatches: &no}}
+		{"key of another certificate", "cert-bad", func(n *nodeops.NodeFacts) {
+			n.Certs = []nodeops.CertFacts{{Path: "/p.pem", Use: "peer", NotBefore: when.Add(-time.Hour), NotAfter: when.AddDate(1, 0, 0), KeyMatches: &no}}
 		}},
-		{"other authority", "cert-bad", func(n *etcdops.NodeFacts) {
-			n.Certs = []etcdops.CertFacts{{Path: "/p.pem", Use: "peer", NotBefore: when.Add(-time.Hour), NotAfter: when.AddDate(1, 0, 0), ChainOK: &no}}
+		{"other authority", "cert-bad", func(n *nodeops.NodeFacts) {
+			n.Certs = []nodeops.CertFacts{{Path: "/p.pem", Use: "peer", NotBefore: when.Add(-time.Hour), NotAfter: when.AddDate(1, 0, 0), ChainOK: &no}}
 		}},
-		{"certificate missing", "cert-bad", func(n *etcdops.NodeFacts) {
-			n.Certs = []etcdops.CertFacts{{Path: "/p.pem", Use: "peer", Error: "missing"}}
+		{"certificate missing", "cert-bad", func(n *nodeops.NodeFacts) {
+			n.Certs = []nodeops.CertFacts{{Path: "/p.pem", Use: "peer", Error: "missing"}}
 		}},
-		{"disk full", "disk-full", func(n *etcdops.NodeFacts) { n.Data.FreeBytes = 4096 }},
-		{"no inodes", "disk-full", func(n *etcdops.NodeFacts) { n.Data.FreeInodes = 0 }},
-		{"WAL's disk full", "disk-full", func(n *etcdops.NodeFacts) { n.WAL.FreeBytes = 0 }},
-		{"owner root", "permission", func(n *etcdops.NodeFacts) { n.Data.Owner = "root" }},
-		{"port held", "port-in-use", func(n *etcdops.NodeFacts) {
-			n.Ports[1] = etcdops.PortFact{Port: 2380, Use: "peer", Listening: true, PID: 9, Process: "haproxy"}
+		{"disk full", "disk-full", func(n *nodeops.NodeFacts) { n.Data.FreeBytes = 4096 }},
+		{"no inodes", "disk-full", func(n *nodeops.NodeFacts) { n.Data.FreeInodes = 0 }},
+		{"WAL's disk full", "disk-full", func(n *nodeops.NodeFacts) { n.WAL.FreeBytes = 0 }},
+		{"owner root", "permission", func(n *nodeops.NodeFacts) { n.Data.Owner = "root" }},
+		{"port held", "port-in-use", func(n *nodeops.NodeFacts) {
+			n.Ports[1] = etcdconf.PortFact{Port: 2380, Use: "peer", Listening: true, PID: 9, Process: "haproxy"}
 		}},
-		{"port held by another etcd", "port-in-use", func(n *etcdops.NodeFacts) {
-			n.Ports[1] = etcdops.PortFact{Port: 2380, Use: "peer", Listening: true, PID: 9, Process: "etcd"}
-			n.Service.State = etcdops.ServiceFailed
+		{"port held by another etcd", "port-in-use", func(n *nodeops.NodeFacts) {
+			n.Ports[1] = etcdconf.PortFact{Port: 2380, Use: "peer", Listening: true, PID: 9, Process: "etcd"}
+			n.Service.State = nodeops.ServiceFailed
 		}},
-		{"port held by another etcd, while it is tried again", "port-in-use", func(n *etcdops.NodeFacts) {
-			n.Ports[1] = etcdops.PortFact{Port: 2380, Use: "peer", Listening: true, PID: 9, Process: "etcd"}
+		{"port held by another etcd, while it is tried again", "port-in-use", func(n *nodeops.NodeFacts) {
+			n.Ports[1] = etcdconf.PortFact{Port: 2380, Use: "peer", Listening: true, PID: 9, Process: "etcd"}
 			journal(n, 2002, saysRunning, saysPort)
 		}},
-		{"env file missing", "bad-config", func(n *etcdops.NodeFacts) { n.Env = etcdops.EnvFacts{Path: "/etc/etcd.env"} }},
-		{"env file broken", "bad-config", func(n *etcdops.NodeFacts) { n.Env.Error = "line 3: not an assignment" }},
-		{"unit unknown", "bad-config", func(n *etcdops.NodeFacts) {
-			n.Service.Missing, n.Service.State, n.Service.ExitCode, n.Service.Result = true, etcdops.ServiceStopped, "", "success"
+		{"env file missing", "bad-config", func(n *nodeops.NodeFacts) { n.Env = etcdconf.EnvFacts{Path: "/etc/etcd.env"} }},
+		{"env file broken", "bad-config", func(n *nodeops.NodeFacts) { n.Env.Error = "line 3: not an assignment" }},
+		{"unit unknown", "bad-config", func(n *nodeops.NodeFacts) {
+			n.Service.Missing, n.Service.State, n.Service.ExitCode, n.Service.Result = true, nodeops.ServiceStopped, "", "success"
 		}},
-		{"out of memory", "oom-killed", func(n *etcdops.NodeFacts) {
+		{"out of memory", "oom-killed", func(n *nodeops.NodeFacts) {
 			n.Service.Result, n.Service.ExitCode, n.Service.ExitStatus = "oom-kill", "killed", 9
 			n.OOM = []string{"Out of memory: Killed process 1002 (etcd)"}
 		}},
-		{"masked", "stopped-by-supervisor", func(n *etcdops.NodeFacts) {
-			n.Service.State, n.Service.Held = etcdops.ServiceStopped, true
+		{"masked", "stopped-by-supervisor", func(n *nodeops.NodeFacts) {
+			n.Service.State, n.Service.Held = nodeops.ServiceStopped, true
 		}},
-		{"clock off", "clock-skew", func(n *etcdops.NodeFacts) { n.Host.SkewMillis, n.Host.SkewErrorMillis = 30000, 20 }},
+		{"clock off", "clock-skew", func(n *nodeops.NodeFacts) { n.Host.SkewMillis, n.Host.SkewErrorMillis = 30000, 20 }},
 	} {
 		for _, withBadData := range []bool{false, true} {
 			if withBadData && c.name == "masked" {
@@ -240,7 +242,7 @@ func TestOutsideCauses(t *testing.T) {
 func TestHealthyWithFaults(t *testing.T) {
 	for _, c := range []verdictCase{
 		{"expired", brokenBy(3, func(f *etcdops.Facts) {
-			f.Nodes[1].Certs = []etcdops.CertFacts{{Path: "/p.pem", Use: "peer", NotAfter: when.Add(-time.Hour)}}
+			f.Nodes[1].Certs = []nodeops.CertFacts{{Path: "/p.pem", Use: "peer", NotAfter: when.Add(-time.Hour)}}
 		}), healthy, "cert-expired master-2", fixCause, "master-2", false},
 		{"clock", brokenBy(3, func(f *etcdops.Facts) { f.Nodes[1].Host.SkewMillis = 5000 }), healthy, "clock-skew master-2", none, "", false},
 		{"operator's clock", brokenBy(3, func(f *etcdops.Facts) {
@@ -286,7 +288,7 @@ func TestHistory(t *testing.T) {
 		name      string
 		breakIt   func(f *etcdops.Facts)
 		cause     string
-		procedure etcdops.Procedure
+		procedure nodeops.Procedure
 	}{
 		{"broken hours ago, served since, stopped now", func(f *etcdops.Facts) {
 			n := stopped(f, 2)
@@ -355,7 +357,7 @@ func TestHistory(t *testing.T) {
 // TestPortOfTheNextStart: between two looks a crash loop has started the unit's own etcd
 // again, which holds its ports.
 func TestPortOfTheNextStart(t *testing.T) {
-	for _, p := range []etcdops.PortFact{
+	for _, p := range []etcdconf.PortFact{
 		{Port: 2380, Use: "peer", Listening: true},
 		{Port: 2380, Use: "peer", Listening: true, PID: 2003, Process: "etcd"},
 	} {
@@ -418,7 +420,7 @@ func TestLostLogIsTold(t *testing.T) {
 // restart.
 func TestRebooted(t *testing.T) {
 	f := cluster(3)
-	n := down(&f, 2, etcdops.ServiceStopped, "success", "", 0, 0)
+	n := down(&f, 2, nodeops.ServiceStopped, "success", "", 0, 0)
 	n.Host.UptimeSeconds = 120
 	journal(n, 12, saysRunning, saysServing)
 	v := Diagnose(f)

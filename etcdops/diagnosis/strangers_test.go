@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 // foundedAnew makes the given members serve a cluster that they founded after they
@@ -30,7 +32,7 @@ func foundedAnew(f *etcdops.Facts, size int64, anew ...int) {
 // the old ids are not taken for the real one; nor is a real one taken for that.
 func TestEmptyCluster(t *testing.T) {
 	snapshot := func(f *etcdops.Facts, size int64, days int) {
-		f.Nodes[0].Snapshots = []etcdops.Snapshot{{
+		f.Nodes[0].Snapshots = []nodeops.Snapshot{{
 			Node: "master-1", Path: "/tmp/a.db.tar.gz", Archive: true, SizeBytes: size, Modified: when.AddDate(0, 0, -days),
 		}}
 	}
@@ -119,12 +121,12 @@ func TestNobodyIsSentIntoAnEmptyCluster(t *testing.T) {
 // TestReturnOfAnOldMajority: machines that were given up are more than those that are left, and
 // are not right for that: the cluster that was restored later is.
 func TestReturnOfAnOldMajority(t *testing.T) {
-	node := func(name, cluster, token string, members int) etcdops.NodeFacts {
-		n := etcdops.NodeFacts{Node: name, Reachable: true, Env: etcdops.EnvFacts{Values: map[string]string{"ETCD_INITIAL_CLUSTER_TOKEN": token}}}
-		n.Endpoint = etcdops.EndpointFacts{Answers: true, Healthy: true, ClusterID: cluster, OwnMembers: make([]etcdops.Member, members)}
+	node := func(name, cluster, token string, members int) nodeops.NodeFacts {
+		n := nodeops.NodeFacts{Node: name, Reachable: true, Env: etcdconf.EnvFacts{Values: map[string]string{"ETCD_INITIAL_CLUSTER_TOKEN": token}}}
+		n.Endpoint = nodeops.EndpointFacts{Answers: true, Healthy: true, ClusterID: cluster, OwnMembers: make([]nodeops.Member, members)}
 		return n
 	}
-	f := etcdops.Facts{Nodes: []etcdops.NodeFacts{
+	f := etcdops.Facts{Nodes: []nodeops.NodeFacts{
 		node("a", "new", "k8s-novatui-20261103-140314", 1), node("b", "old", "k8s", 3), node("c", "old", "k8s", 3),
 	}}
 	id, rivals := referenceCluster(f)

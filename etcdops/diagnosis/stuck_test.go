@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // learning makes the last node's member a learner, whose process runs for some seconds and has a
@@ -21,7 +22,7 @@ func learning(f *etcdops.Facts, seconds int64, percent uint64) {
 func TestNoWaitWithoutAnEnd(t *testing.T) {
 	starting := func(f *etcdops.Facts, i int, seconds int64) {
 		n := silent(f, i)
-		n.Service.State, n.Service.SinceSeconds = etcdops.ServiceStarting, seconds
+		n.Service.State, n.Service.SinceSeconds = nodeops.ServiceStarting, seconds
 	}
 	for _, c := range []struct {
 		verdictCase

@@ -5,16 +5,18 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 const (
-	none     = etcdops.ProcedureNone
-	restart  = etcdops.ProcedureRestart
-	rejoin   = etcdops.ProcedureRejoin
-	restore  = etcdops.ProcedureRestore
-	salvage  = etcdops.ProcedureSalvage
-	fixCause = etcdops.ProcedureFixCause
-	defrag   = etcdops.ProcedureDefrag
+	none     = nodeops.ProcedureNone
+	restart  = nodeops.ProcedureRestart
+	rejoin   = nodeops.ProcedureRejoin
+	restore  = nodeops.ProcedureRestore
+	salvage  = nodeops.ProcedureSalvage
+	fixCause = nodeops.ProcedureFixCause
+	defrag   = nodeops.ProcedureDefrag
 	healthy  = etcdops.ClusterHealthy
 	degraded = etcdops.ClusterDegraded
 	lost     = etcdops.ClusterQuorumLost
@@ -78,7 +80,7 @@ func TestRemedyTable(t *testing.T) {
 		}), degraded, "disk-full master-2", fixCause, "master-2", false},
 		{"port taken", brokenBy(3, func(f *etcdops.Facts) {
 			n := crashing(f, 2)
-			n.Ports[0] = etcdops.PortFact{Port: 2379, Use: "client", Listening: true, PID: 4242, Process: "nginx"}
+			n.Ports[0] = etcdconf.PortFact{Port: 2379, Use: "client", Listening: true, PID: 4242, Process: "nginx"}
 		}), degraded, "port-in-use master-2", fixCause, "master-2", false},
 
 		// data differ
@@ -109,7 +111,7 @@ func TestRemedyTable(t *testing.T) {
 			noLeader(f)
 		}), lost, "db-corrupt master-2", salvage, "master-1", false},
 		{"one broken whose certificate has expired, one broken, one survivor", brokenBy(3, func(f *etcdops.Facts) {
-			badDB(f, 2).Certs = []etcdops.CertFacts{{Path: "/p.pem", Use: "peer", NotAfter: when.Add(-time.Hour)}}
+			badDB(f, 2).Certs = []nodeops.CertFacts{{Path: "/p.pem", Use: "peer", NotAfter: when.Add(-time.Hour)}}
 			badDB(f, 3)
 			noLeader(f)
 		}), lost, "cert-expired master-2", fixCause, "master-2", false},

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // theirs is the Kubernetes of the tests, a year old; newcomer is one of today.
@@ -51,7 +52,7 @@ func TestAnotherKubernetesInTheirPlace(t *testing.T) {
 		serves(&f, c.served)
 		f.Copies.List = c.copies
 		for i := range f.Nodes {
-			f.Nodes[i].Certs = []etcdops.CertFacts{{Use: "ca", Subject: "CN=etcd-ca", Issuer: "CN=etcd-ca", NotBefore: c.authority, NotAfter: when.AddDate(9, 0, 0)}}
+			f.Nodes[i].Certs = []nodeops.CertFacts{{Use: "ca", Subject: "CN=etcd-ca", Issuer: "CN=etcd-ca", NotBefore: c.authority, NotAfter: when.AddDate(9, 0, 0)}}
 		}
 		v := Diagnose(f)
 		if v.State != c.state || v.Recommended.Snapshot != c.snapshot {
@@ -97,14 +98,14 @@ func TestAMemberThatIsAhead(t *testing.T) {
 	for name, c := range map[string]struct {
 		to        etcddb.Relation
 		state     etcdops.ClusterState
-		procedure etcdops.Procedure
+		procedure nodeops.Procedure
 	}{
-		"older":                         {etcddb.Relation{Line: etcddb.Older, Second: two}, etcdops.ClusterDegraded, etcdops.ProcedureRestart},
-		"newer":                         {etcddb.Relation{Line: etcddb.Newer, First: one}, etcdops.ClusterSplit, etcdops.ProcedureSalvage},
-		"parted, more there":            {etcddb.Relation{Line: etcddb.Parted, First: two, Second: one}, etcdops.ClusterSplit, etcdops.ProcedureRejoin},
-		"parted, fewer there":           {etcddb.Relation{Line: etcddb.Parted, First: one, Second: two}, etcdops.ClusterSplit, etcdops.ProcedureRejoin},
-		"parted, but for signs of life": {etcddb.Relation{Line: etcddb.Parted, First: etcddb.Only{Changes: 9}, Second: two}, etcdops.ClusterDegraded, etcdops.ProcedureRestart},
-		"not known":                     {etcddb.Relation{}, etcdops.ClusterDegraded, etcdops.ProcedureRestart},
+		"older":                         {etcddb.Relation{Line: etcddb.Older, Second: two}, etcdops.ClusterDegraded, nodeops.ProcedureRestart},
+		"newer":                         {etcddb.Relation{Line: etcddb.Newer, First: one}, etcdops.ClusterSplit, nodeops.ProcedureSalvage},
+		"parted, more there":            {etcddb.Relation{Line: etcddb.Parted, First: two, Second: one}, etcdops.ClusterSplit, nodeops.ProcedureRejoin},
+		"parted, fewer there":           {etcddb.Relation{Line: etcddb.Parted, First: one, Second: two}, etcdops.ClusterSplit, nodeops.ProcedureRejoin},
+		"parted, but for signs of life": {etcddb.Relation{Line: etcddb.Parted, First: etcddb.Only{Changes: 9}, Second: two}, etcdops.ClusterDegraded, nodeops.ProcedureRestart},
+		"not known":                     {etcddb.Relation{}, etcdops.ClusterDegraded, nodeops.ProcedureRestart},
 	} {
 		f := cluster(3)
 		stopped(&f, 3)
@@ -152,7 +153,7 @@ func TestTheNewestSoundCopyIsRecommended(t *testing.T) {
 	torn.Condition, torn.Kubernetes.AsOf, torn.Path = etcddb.Torn, when, "/backup/half.db"
 	f.Copies = etcdops.CopiesFacts{LookedAt: when, List: []etcdops.Copy{torn, older, own}}
 	v := Diagnose(f)
-	if v.Recommended.Procedure != etcdops.ProcedureRestore || v.Recommended.Snapshot != "master-2:/var/lib/etcd/member/snap/db" {
+	if v.Recommended.Procedure != nodeops.ProcedureRestore || v.Recommended.Snapshot != "master-2:/var/lib/etcd/member/snap/db" {
 		t.Errorf("recommended: %+v", v.Recommended)
 	}
 	said := func(v etcdops.Verdict) string { return msg.New("en").S(v.Recommended.Why) }

@@ -5,13 +5,14 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // unread takes the settings of a node away, and with them the address at which its etcd is asked.
 func unread(f *etcdops.Facts, i int) {
 	n := &f.Nodes[i-1]
 	n.Env.Exists, n.Env.Values = false, nil
-	n.Endpoint = etcdops.EndpointFacts{Error: "no client URL is configured"}
+	n.Endpoint = nodeops.EndpointFacts{Error: "no client URL is configured"}
 }
 
 // TestUnreadSettings: etcd runs, and nobody could ask it. So it is neither down nor lost.
@@ -29,7 +30,7 @@ func TestUnreadSettings(t *testing.T) {
 		t.Errorf("%s", said)
 	}
 	for _, m := range v.Members {
-		if m.State != etcdops.StateNoAccess {
+		if m.State != nodeops.StateNoAccess {
 			t.Errorf("%s is called %s", m.Node, m.State)
 		}
 	}
@@ -49,7 +50,7 @@ func TestUnqueriedMembers(t *testing.T) {
 			f := brokenBy(3, func(f *etcdops.Facts) {
 				for i := range f.Nodes {
 					if n := &f.Nodes[i]; i < unqueried {
-						n.Endpoint = etcdops.EndpointFacts{ClientURL: n.Endpoint.ClientURL, Asked: true, Error: "TLS: bad certificate", PeerOnly: true}
+						n.Endpoint = nodeops.EndpointFacts{ClientURL: n.Endpoint.ClientURL, Asked: true, Error: "TLS: bad certificate", PeerOnly: true}
 					} else if stopped(f, i+1); wiped {
 						badDB(f, i+1)
 					}

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func TestUninspectedData(t *testing.T) {
@@ -33,7 +34,7 @@ func TestUninspectedData(t *testing.T) {
 		}
 		n := &f.Nodes[0]
 		n.Snapshots[0].Modified = when.Add(-time.Second)
-		n.Snapshots = append(n.Snapshots, etcdops.Snapshot{Node: n.Node, Path: "/backup/new.db", SizeBytes: 100 << 10, Modified: when})
+		n.Snapshots = append(n.Snapshots, nodeops.Snapshot{Node: n.Node, Path: "/backup/new.db", SizeBytes: 100 << 10, Modified: when})
 	}
 	dated := func(f *etcdops.Facts) {
 		files := f.Nodes[0].Snapshots
@@ -45,14 +46,14 @@ func TestUninspectedData(t *testing.T) {
 	}
 	newerRead := func(f *etcdops.Facts) {
 		n := &f.Nodes[0]
-		n.Snapshots = append(n.Snapshots, etcdops.Snapshot{Node: n.Node, Path: "/backup/own.db", SizeBytes: 1 << 20, Modified: when.Add(-time.Millisecond)})
+		n.Snapshots = append(n.Snapshots, nodeops.Snapshot{Node: n.Node, Path: "/backup/own.db", SizeBytes: 1 << 20, Modified: when.Add(-time.Millisecond)})
 		own := etcddb.Copy{Node: n.Node, Kind: etcddb.Snapshot, Path: "/backup/own.db", Condition: etcddb.Whole, Keys: 90, Kubernetes: newcomer}
 		f.Copies.List = append(f.Copies.List, etcdops.Copy{Copy: own})
 	}
 	authority := func(at time.Time) func(*etcdops.Facts) {
 		return func(f *etcdops.Facts) {
 			for i := range f.Nodes {
-				f.Nodes[i].Certs = []etcdops.CertFacts{{Use: "ca", Subject: "CN=etcd-ca", Issuer: "CN=etcd-ca", NotBefore: at, NotAfter: when.AddDate(9, 0, 0)}}
+				f.Nodes[i].Certs = []nodeops.CertFacts{{Use: "ca", Subject: "CN=etcd-ca", Issuer: "CN=etcd-ca", NotBefore: at, NotAfter: when.AddDate(9, 0, 0)}}
 			}
 		}
 	}
@@ -71,33 +72,33 @@ func TestUninspectedData(t *testing.T) {
 	for name, c := range map[string]struct {
 		changes   changes
 		state     etcdops.ClusterState
-		procedure etcdops.Procedure
+		procedure nodeops.Procedure
 		unsafe    bool
 		question  etcdops.OpenQuestion
 		says      string
 	}{
-		"inspected":                   {nil, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", ""},
-		"an old cluster":              {changes{noexec}, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", "noexec (master-1, master-2, master-3)"},
-		"younger than a backup":       {changes{noexec, young}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "Unknown: the data was not inspected, because"},
-		"smaller than a backup":       {changes{noexec, young, copied}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "noexec"},
-		"unread beside a large file":  {changes{unread, young, copied, dated}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, backup + " was not read in time"},
-		"unread beside a bad file":    {changes{unread, young, copied, dated, largeUnread}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "new.db was not read in time"},
-		"unread beside its own file":  {changes{unread, young, copied, newerRead}, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", ""},
-		"no Kubernetes, and a backup": {changes{noexec, empty}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "noexec"},
-		"the backup was not read":     {changes{unread, young}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, backup + " was not read in time"},
-		"the backup was not reached":  {changes{incomplete, young}, etcdops.ClusterUnknown, etcdops.ProcedureNone, true, etcdops.QuestionReplaced, "the search is incomplete in /backup"},
-		"incomplete, and not needed":  {changes{incomplete}, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", "whether the nodes have more backups"},
-		"unread, and not needed":      {changes{unread}, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", ""},
-		"recreated on purpose":        {changes{noexec, young, authority(when.Add(-11 * time.Minute))}, etcdops.ClusterHealthy, etcdops.ProcedureNone, false, "", "Not checked"},
-		"younger than its CA":         {changes{noexec, young, authority(when.AddDate(-1, 0, 0))}, etcdops.ClusterReplaced, etcdops.ProcedureNone, true, etcdops.QuestionNewestCopy, "noexec"},
-		"a stopped member":            {changes{noexec, func(f *etcdops.Facts) { stopped(f, 3).Data.DBUsedBytes = 1 << 20 }}, etcdops.ClusterDegraded, etcdops.ProcedureRestart, false, "", "Not checked"},
-		"a corrupt member":            {changes{noexec, corrupt}, etcdops.ClusterDegraded, etcdops.ProcedureRejoin, false, etcdops.QuestionNewerMember, "whether master-3 has newer data"},
-		"a member that differs":       {changes{noexec, differs}, etcdops.ClusterDegraded, etcdops.ProcedureNone, true, etcdops.QuestionNewerMember, "whether master-3 has newer data"},
+		"inspected":                   {nil, etcdops.ClusterHealthy, nodeops.ProcedureNone, false, "", ""},
+		"an old cluster":              {changes{noexec}, etcdops.ClusterHealthy, nodeops.ProcedureNone, false, "", "noexec (master-1, master-2, master-3)"},
+		"younger than a backup":       {changes{noexec, young}, etcdops.ClusterUnknown, nodeops.ProcedureNone, true, etcdops.QuestionReplaced, "Unknown: the data was not inspected, because"},
+		"smaller than a backup":       {changes{noexec, young, copied}, etcdops.ClusterUnknown, nodeops.ProcedureNone, true, etcdops.QuestionReplaced, "noexec"},
+		"unread beside a large file":  {changes{unread, young, copied, dated}, etcdops.ClusterUnknown, nodeops.ProcedureNone, true, etcdops.QuestionReplaced, backup + " was not read in time"},
+		"unread beside a bad file":    {changes{unread, young, copied, dated, largeUnread}, etcdops.ClusterUnknown, nodeops.ProcedureNone, true, etcdops.QuestionReplaced, "new.db was not read in time"},
+		"unread beside its own file":  {changes{unread, young, copied, newerRead}, etcdops.ClusterHealthy, nodeops.ProcedureNone, false, "", ""},
+		"no Kubernetes, and a backup": {changes{noexec, empty}, etcdops.ClusterUnknown, nodeops.ProcedureNone, true, etcdops.QuestionReplaced, "noexec"},
+		"the backup was not read":     {changes{unread, young}, etcdops.ClusterUnknown, nodeops.ProcedureNone, true, etcdops.QuestionReplaced, backup + " was not read in time"},
+		"the backup was not reached":  {changes{incomplete, young}, etcdops.ClusterUnknown, nodeops.ProcedureNone, true, etcdops.QuestionReplaced, "the search is incomplete in /backup"},
+		"incomplete, and not needed":  {changes{incomplete}, etcdops.ClusterHealthy, nodeops.ProcedureNone, false, "", "whether the nodes have more backups"},
+		"unread, and not needed":      {changes{unread}, etcdops.ClusterHealthy, nodeops.ProcedureNone, false, "", ""},
+		"recreated on purpose":        {changes{noexec, young, authority(when.Add(-11 * time.Minute))}, etcdops.ClusterHealthy, nodeops.ProcedureNone, false, "", "Not checked"},
+		"younger than its CA":         {changes{noexec, young, authority(when.AddDate(-1, 0, 0))}, etcdops.ClusterReplaced, nodeops.ProcedureNone, true, etcdops.QuestionNewestCopy, "noexec"},
+		"a stopped member":            {changes{noexec, func(f *etcdops.Facts) { stopped(f, 3).Data.DBUsedBytes = 1 << 20 }}, etcdops.ClusterDegraded, nodeops.ProcedureRestart, false, "", "Not checked"},
+		"a corrupt member":            {changes{noexec, corrupt}, etcdops.ClusterDegraded, nodeops.ProcedureRejoin, false, etcdops.QuestionNewerMember, "whether master-3 has newer data"},
+		"a member that differs":       {changes{noexec, differs}, etcdops.ClusterDegraded, nodeops.ProcedureNone, true, etcdops.QuestionNewerMember, "whether master-3 has newer data"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := cluster(3)
 			serves(&f, theirs)
-			f.Nodes[0].Snapshots = []etcdops.Snapshot{{Node: "master-1", Path: backup, SizeBytes: 1 << 20, Modified: when.Add(-time.Hour)}}
+			f.Nodes[0].Snapshots = []nodeops.Snapshot{{Node: "master-1", Path: backup, SizeBytes: 1 << 20, Modified: when.Add(-time.Hour)}}
 			for _, change := range c.changes {
 				change(&f)
 			}
@@ -170,7 +171,7 @@ func TestUselessFileHidesNoUnreadBackup(t *testing.T) {
 					e := &f.Nodes[i].Endpoint
 					e.DBSize, e.Revision, e.RaftIndex = 100<<10, 90, 100
 				}
-				f.Nodes[0].Snapshots = []etcdops.Snapshot{
+				f.Nodes[0].Snapshots = []nodeops.Snapshot{
 					{Node: node, Path: backup, SizeBytes: 1 << 20, Modified: when.Add(-backupAge)},
 					{Node: node, Path: useless, SizeBytes: 1 << 20, Modified: when.Add(-uselessAge)},
 				}
@@ -187,9 +188,9 @@ func TestUselessFileHidesNoUnreadBackup(t *testing.T) {
 // TestBackupIsOpenUntilOneLikeItIsRead: the probe lists a backup from before the cluster began, and a newer file.
 func TestBackupIsOpenUntilOneLikeItIsRead(t *testing.T) {
 	const node = "master-1"
-	backup := etcdops.Snapshot{Node: node, Path: "/nfs/etcd.db", SizeBytes: 1 << 20, Modified: when.Add(-2 * time.Hour)}
-	newer := etcdops.Snapshot{Node: node, Path: "/backup/newer.db", SizeBytes: 1 << 20, Modified: when.Add(-time.Hour)}
-	found := func(s etcdops.Snapshot, condition etcddb.Condition, k etcddb.Kubernetes) etcdops.Copy {
+	backup := nodeops.Snapshot{Node: node, Path: "/nfs/etcd.db", SizeBytes: 1 << 20, Modified: when.Add(-2 * time.Hour)}
+	newer := nodeops.Snapshot{Node: node, Path: "/backup/newer.db", SizeBytes: 1 << 20, Modified: when.Add(-time.Hour)}
+	found := func(s nodeops.Snapshot, condition etcddb.Condition, k etcddb.Kubernetes) etcdops.Copy {
 		return etcdops.Copy{Copy: etcddb.Copy{
 			Node: node, Kind: etcddb.Snapshot, Path: s.Path, SizeBytes: s.SizeBytes, Modified: s.Modified.Add(time.Millisecond),
 			Condition: condition, Kubernetes: k, Keys: 90, PeerURLs: []string{"https://192.0.2.9:2380"},
@@ -217,7 +218,7 @@ func TestBackupIsOpenUntilOneLikeItIsRead(t *testing.T) {
 	} {
 		f := cluster(3)
 		serves(&f, newcomer)
-		f.Nodes[0].Snapshots = []etcdops.Snapshot{backup, newer}
+		f.Nodes[0].Snapshots = []nodeops.Snapshot{backup, newer}
 		f.Copies.LookedAt, f.Copies.List, f.Copies.Unsearched = when, c.copies, map[string][]string{node: c.unsearched}
 		if v := Diagnose(f); v.State != c.want {
 			t.Errorf("%s: the state is %s, want %s", name, v.State, c.want)

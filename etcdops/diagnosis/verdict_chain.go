@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 const causeQuorumLost = "quorum-lost"
@@ -92,11 +93,11 @@ func isMeasured(c etcdops.Cause) bool {
 
 // quotesFatalLine reports whether a cause stands for a fatal line that no rule knows. Nothing shows what that follows from.
 func quotesFatalLine(c etcdops.Cause) bool {
-	return c.ID == "unknown" && len(c.Evidence) > 0 && isFatal(etcdlog.Parse(etcdops.LogLine{Text: c.Evidence[0].Text}))
+	return c.ID == "unknown" && len(c.Evidence) > 0 && isFatal(etcdlog.Parse(nodeops.LogLine{Text: c.Evidence[0].Text}))
 }
 
-func hasCertOutOfDate(n etcdops.NodeFacts, at time.Time) bool {
-	return slices.ContainsFunc(n.Certs, func(c etcdops.CertFacts) bool { return !c.NotAfter.IsZero() && !isInDate(c, at) })
+func hasCertOutOfDate(n nodeops.NodeFacts, at time.Time) bool {
+	return slices.ContainsFunc(n.Certs, func(c nodeops.CertFacts) bool { return !c.NotAfter.IsZero() && !isInDate(c, at) })
 }
 
 // explainsOnPeer reports whether a member only fails to reach peers that are down, and root is why one of them is.
@@ -106,7 +107,7 @@ func (l causeLinker) explainsOnPeer(root, c etcdops.Cause) bool {
 	}
 	var peers []string
 	for _, e := range c.Evidence {
-		peers = append(peers, peerOf(l.view.facts, etcdlog.Parse(etcdops.LogLine{Text: e.Text}), c.Node))
+		peers = append(peers, peerOf(l.view.facts, etcdlog.Parse(nodeops.LogLine{Text: e.Text}), c.Node))
 	}
 	return slices.Contains(peers, root.Node) && all(peers, l.isDown)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
 	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // planeAdviser weighs the findings of the control plane against the verdict on etcd.
@@ -39,7 +40,7 @@ func (p planeAdviser) addControlPlane(v *etcdops.Verdict) {
 		v.Causes = append(listCauses(findings), v.Causes...)
 		v.Recommended, v.Second = recommendFix("plane.rec.fix", skipReissued(findings))
 	case p.needsNothing(*v) && v.Kubernetes.State == etcdops.KubernetesDown:
-		v.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Why: msg.M("plane.rec.unexplained")}
+		v.Recommended = etcdops.Recommendation{Procedure: nodeops.ProcedureFixCause, Why: msg.M("plane.rec.unexplained")}
 	case p.needsNothing(*v) && v.Quorum.Healthy < v.Quorum.Needed:
 		// Members that were not seen keep the quorum, so they are alive, and none is to be removed.
 		v.Recommended.Why = msg.M("plane.rec.partial")
@@ -145,7 +146,7 @@ func listCauses(findings []planecheck.Finding) []etcdops.Cause {
 // of them are left.
 func deferToRenew(r etcdops.Recommendation, findings []planecheck.Finding) []planecheck.Finding {
 	for i, f := range findings {
-		if r.Procedure == etcdops.ProcedureRenew && f.ID == "kube-cert-expired" && len(f.Commands) > 0 {
+		if r.Procedure == nodeops.ProcedureRenew && f.ID == "kube-cert-expired" && len(f.Commands) > 0 {
 			findings[i].ReplaceFix(msg.M("plane.after-renew"))
 		}
 	}
@@ -173,19 +174,19 @@ func blocksRepair(v etcdops.Verdict, f planecheck.Finding) bool {
 		return false
 	}
 	member, _ := v.MemberOn(f.Node)
-	runs := r.Procedure != etcdops.ProcedureNone && r.Procedure != etcdops.ProcedureFixCause && r.Procedure != etcdops.ProcedureDefrag
+	runs := r.Procedure != nodeops.ProcedureNone && r.Procedure != nodeops.ProcedureFixCause && r.Procedure != nodeops.ProcedureDefrag
 	return !member.Healthy || f.HidesData || runs && slices.Contains(r.Nodes, f.Node)
 }
 
 // needsNothing reports whether the recommendation for etcd can wait for the control plane.
 func (p planeAdviser) needsNothing(v etcdops.Verdict) bool {
 	switch r := v.Recommended; r.Procedure {
-	case etcdops.ProcedureNone:
+	case nodeops.ProcedureNone:
 		onlyUnseen := len(p.seats.with(elsewhere)) > 0 && len(p.seats.with(serving, elsewhere)) == len(p.seats)
 		return !r.Unsafe && v.State == etcdops.ClusterHealthy || v.Quorum.Holds && onlyUnseen
-	case etcdops.ProcedureRenew:
-		return v.State == etcdops.ClusterHealthy && !slices.ContainsFunc(p.facts.Nodes, func(n etcdops.NodeFacts) bool {
-			return slices.ContainsFunc(p.facts.DueCerts(n), func(c etcdops.CertFacts) bool { return p.facts.Expired(n, c) })
+	case nodeops.ProcedureRenew:
+		return v.State == etcdops.ClusterHealthy && !slices.ContainsFunc(p.facts.Nodes, func(n nodeops.NodeFacts) bool {
+			return slices.ContainsFunc(p.facts.DueCerts(n), func(c nodeops.CertFacts) bool { return p.facts.Expired(n, c) })
 		})
 	default:
 		return false
@@ -197,7 +198,7 @@ func recommendFix(words string, findings []planecheck.Finding) (etcdops.Recommen
 	at := slices.IndexFunc(findings, func(f planecheck.Finding) bool { return f.Confidence != etcdops.Possible })
 	first := findings[max(at, 0)]
 	if first.Node == "" {
-		return etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Why: msg.M("plane.rec.fix-cluster", "cause", first.Title)},
+		return etcdops.Recommendation{Procedure: nodeops.ProcedureFixCause, Why: msg.M("plane.rec.fix-cluster", "cause", first.Title)},
 			msg.M("plane.second-cluster", "cause", first.Title)
 	}
 	sure := msg.M("diagnosis.confidence." + string(first.Confidence))
@@ -216,7 +217,7 @@ func recommendFix(words string, findings []planecheck.Finding) (etcdops.Recommen
 	if at < 0 {
 		why = msg.M("plane.rec.wait", "nodes", nodes, "cause", first.Title)
 	}
-	return etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause, Nodes: nodes, Why: why},
+	return etcdops.Recommendation{Procedure: nodeops.ProcedureFixCause, Nodes: nodes, Why: why},
 		msg.M("plane.second", "nodes", nodes, "cause", first.Title, "sure", sure)
 }
 
@@ -280,7 +281,7 @@ func (p planeAdviser) adviseRenewal(v *etcdops.Verdict, renewal planecheck.Renew
 // recommendRenewal returns one renewal for etcd's certificates and Kubernetes'. fixed are the findings that it ends.
 func (p planeAdviser) recommendRenewal(forEtcd etcdops.Recommendation, renewal planecheck.Renewal, fixed []planecheck.Finding) etcdops.Recommendation {
 	wanted := slices.Concat(renewal.NodeNames(), listExpiring(p.facts))
-	if forEtcd.Procedure == etcdops.ProcedureRenew {
+	if forEtcd.Procedure == nodeops.ProcedureRenew {
 		wanted = append(wanted, forEtcd.Nodes...)
 	}
 	for _, f := range fixed {
@@ -296,7 +297,7 @@ func (p planeAdviser) recommendRenewal(forEtcd etcdops.Recommendation, renewal p
 	case len(fixed) > 0 || len(listExpired(p.facts)) > 0:
 		why = "kubecerts.rec.expired"
 	}
-	return etcdops.Recommendation{Procedure: etcdops.ProcedureRenew, Nodes: nodes, Why: msg.M(why, "nodes", nodes)}
+	return etcdops.Recommendation{Procedure: nodeops.ProcedureRenew, Nodes: nodes, Why: msg.M(why, "nodes", nodes)}
 }
 
 func isOtherThanCert(f planecheck.Finding) bool { return !f.Renewable }
@@ -315,18 +316,18 @@ func (p planeAdviser) certsComeNext(v etcdops.Verdict, findings, blocking []plan
 	})
 	// Whether new certificates bring a member back has been decided with etcd's causes.
 	staysDown := func(f planecheck.Finding) bool {
-		return isOtherThanCert(f) || f.Reissued && (v.Recommended.Procedure != etcdops.ProcedureRenew || !slices.Contains(v.Recommended.Nodes, f.Node))
+		return isOtherThanCert(f) || f.Reissued && (v.Recommended.Procedure != nodeops.ProcedureRenew || !slices.Contains(v.Recommended.Nodes, f.Node))
 	}
 	switch {
 	case slices.ContainsFunc(blocking, staysDown):
 		return false
-	case v.Recommended.Procedure == etcdops.ProcedureRenew && !p.needsNothing(v):
+	case v.Recommended.Procedure == nodeops.ProcedureRenew && !p.needsNothing(v):
 		return true
 	case otherFault:
 		return false
 	case len(blocking) > 0:
 		return !slices.ContainsFunc(v.Causes, func(c etcdops.Cause) bool { return c.Data && c.Confidence != etcdops.Possible })
 	}
-	allWell := v.Recommended.Procedure == etcdops.ProcedureRenew || isAllWell(v.Recommended)
+	allWell := v.Recommended.Procedure == nodeops.ProcedureRenew || isAllWell(v.Recommended)
 	return p.needsNothing(v) && (hasExpired || allWell && v.Kubernetes.State != etcdops.KubernetesDown)
 }

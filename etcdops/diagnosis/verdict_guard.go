@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
 	"github.com/novatui/novatui/etcdops/diagnosis/fixeffect"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // guardAdvice takes out of the causes what the guards of a plan would refuse. It runs last, so that it sees etcd's
@@ -17,13 +18,13 @@ func guardAdvice(view clusterView, seats seatList, v *etcdops.Verdict) {
 	for i, c := range causes {
 		s := seats.find(c.Node)
 		// A distribution's runbook restarts running servers and replaces moved ones, under guards of its own.
-		isRecommended := func(p etcdops.Procedure) bool {
+		isRecommended := func(p nodeops.Procedure) bool {
 			return v.Recommended.Procedure == p && slices.Contains(v.Recommended.Nodes, c.Node)
 		}
 		now := describeSituation(view.facts, view.quorum, s)
 		isOutside := causes.findRoot(c).Outside
-		now.RestartPlanned = isRecommended(etcdops.ProcedureRestart)
-		now.KeepsMember = (s == nil || s.prospect != broken || isOutside) && !isRecommended(etcdops.ProcedureRejoin)
+		now.RestartPlanned = isRecommended(nodeops.ProcedureRestart)
+		now.KeepsMember = (s == nil || s.prospect != broken || isOutside) && !isRecommended(nodeops.ProcedureRejoin)
 		now.KeepsData = c.Data && (!isCredible(c) || isOutside)
 		causes[i].Do = now.Filter(c.Do)
 	}
@@ -32,13 +33,13 @@ func guardAdvice(view clusterView, seats seatList, v *etcdops.Verdict) {
 // describeSituation returns what the facts say about a member, or about the cluster alone if s is nil.
 func describeSituation(f etcdops.Facts, quorum etcdops.Quorum, s *seat) fixeffect.Situation {
 	now := fixeffect.Situation{
-		NoQuorum: !quorum.Holds, NoKubeadm: f.Platform() != etcdops.PlatformKubeadm, UnitRunsEtcd: f.Platform().Traits().Distro != nil,
+		NoQuorum: !quorum.Holds, NoKubeadm: f.Platform() != nodeops.PlatformKubeadm, UnitRunsEtcd: f.Platform().Traits().Distro != nil,
 	}
 	if s != nil {
-		now.BadData = s.LogGone || s.State == etcdops.StateInconsistent || slices.Contains(Strangers(f), s.Node)
+		now.BadData = s.LogGone || s.State == nodeops.StateInconsistent || slices.Contains(Strangers(f), s.Node)
 		// One that responds without quorum would not respond again. A healthy one must not take the quorum with it, unless it
 		// is the only voter.
-		now.Needed = s.State == etcdops.StateNoQuorum || s.Healthy && quorum.Spare() == 0 && quorum.Voters > 1
+		now.Needed = s.State == nodeops.StateNoQuorum || s.Healthy && quorum.Spare() == 0 && quorum.Voters > 1
 	}
 	return now
 }
@@ -49,7 +50,7 @@ func dropSurvivorWarning(f etcdops.Facts, v *etcdops.Verdict) {
 	isDown := func(m etcdops.MemberVerdict) bool {
 		n, _ := f.NodeByName(m.Node)
 		// A process that does not respond to novatui may still serve others, unless it is still starting.
-		return n.Reachable && !n.Endpoint.Answers && (len(n.Running) == 0 || m.State == etcdops.StateStarting)
+		return n.Reachable && !n.Endpoint.Answers && (len(n.Running) == 0 || m.State == nodeops.StateStarting)
 	}
 	if !all(v.Members, isDown) {
 		return
@@ -67,7 +68,7 @@ func dropSurvivorWarning(f etcdops.Facts, v *etcdops.Verdict) {
 func nameSurvivors(v *etcdops.Verdict) {
 	var nodes []string
 	for _, m := range v.Members {
-		if m.State == etcdops.StateNoQuorum && m.Node != "" {
+		if m.State == nodeops.StateNoQuorum && m.Node != "" {
 			nodes = append(nodes, m.Node)
 		}
 	}

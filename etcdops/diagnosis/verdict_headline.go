@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // writeHeadline returns the one sentence for the top of the screen: what is down, what
@@ -78,7 +79,7 @@ func describeDegraded(f etcdops.Facts, nodes nodeList, seats seatList, args []an
 	// A member without a node is that of an unreachable node that no member is known
 	// to have, or else nobody was asked about it.
 	lost, unasked, closed := 0, 0, 0
-	isRemoved := func(s *seat) bool { return s.State == etcdops.StateRemoved && !s.listed }
+	isRemoved := func(s *seat) bool { return s.State == nodeops.StateRemoved && !s.listed }
 	removed := seats.filter(isRemoved).listNodes()
 	for _, s := range seats.filter(func(s *seat) bool { return !isRemoved(s) }) {
 		if s.prospect == elsewhere {
@@ -93,10 +94,10 @@ func describeDegraded(f etcdops.Facts, nodes nodeList, seats seatList, args []an
 			lost++
 		}
 		switch s.State {
-		case etcdops.StateHealthy, etcdops.StateLearner, etcdops.StateNoEtcd:
-		case etcdops.StateInconsistent:
+		case nodeops.StateHealthy, nodeops.StateLearner, nodeops.StateNoEtcd:
+		case nodeops.StateInconsistent:
 			odd++
-		case etcdops.StateUnreachable:
+		case nodeops.StateUnreachable:
 			away++
 		default:
 			down++

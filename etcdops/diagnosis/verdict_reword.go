@@ -6,6 +6,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis/fixeffect"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // isOnlyMember reports whether the cluster has one member. A node that was named alone may be one of several.
@@ -41,17 +42,17 @@ func rewordForOnlyMember(v *etcdops.Verdict) {
 func leaveToOperator(f etcdops.Facts, v *etcdops.Verdict) {
 	row := f.Platform().Traits()
 	if how, theirs := row.Theirs[v.Recommended.Procedure]; theirs {
-		v.Recommended.Procedure, v.Recommended.Why = etcdops.ProcedureFixCause, how
+		v.Recommended.Procedure, v.Recommended.Why = nodeops.ProcedureFixCause, how
 	}
 	if !row.Operated {
 		return
 	}
 	instead := map[string]msg.Msg{
 		"find-manifest": msg.M("openshift.do.manifest"),
-		"fix-certs":     row.Theirs[etcdops.ProcedureRenew],
-		"renew-certs":   row.Theirs[etcdops.ProcedureRenew],
-		"readdress":     row.Theirs[etcdops.ProcedureReaddress],
-		"join":          row.Theirs[etcdops.ProcedureJoin],
+		"fix-certs":     row.Theirs[nodeops.ProcedureRenew],
+		"renew-certs":   row.Theirs[nodeops.ProcedureRenew],
+		"readdress":     row.Theirs[nodeops.ProcedureReaddress],
+		"join":          row.Theirs[nodeops.ProcedureJoin],
 	}
 	for i := range v.Causes {
 		c := &v.Causes[i]
@@ -73,7 +74,7 @@ func leftWithOperators(f etcdops.Facts) []msg.Msg {
 		list = append(list, o.GuardLeftOff())
 	}
 	if o.DefragPaused {
-		list = append(list, msg.M("threat.defrag-paused", "line", etcdops.OpenShift{}.ResumeDefrag().Summary))
+		list = append(list, msg.M("threat.defrag-paused", "line", nodeops.OpenShift{}.ResumeDefrag().Summary))
 	}
 	if len(o.Encryption.Pending) > 0 {
 		list = append(list, msg.M("threat.encrypting", "servers", o.Encryption.Pending))

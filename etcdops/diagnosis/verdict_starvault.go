@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // addStarVault adds StarVault's state. It changes neither etcd's state nor the procedure: none repairs StarVault.
@@ -22,7 +23,7 @@ func addStarVault(v *etcdops.Verdict, f etcdops.Facts) {
 		v.StarVault.Advice = append([]msg.Msg{msg.M("starvault.outage.unused", "cause", cause)}, v.StarVault.Advice...)
 	default:
 		v.StarVault.Outage = msg.M("starvault.outage", "healthy", v.State == etcdops.ClusterHealthy, "cause", cause)
-		if v.Recommended.Procedure == etcdops.ProcedureRenew {
+		if v.Recommended.Procedure == nodeops.ProcedureRenew {
 			v.StarVault.Advice = append(v.StarVault.Advice, msg.M("starvault.advice.renew"))
 		}
 	}
@@ -34,7 +35,7 @@ func addStarVault(v *etcdops.Verdict, f etcdops.Facts) {
 // authenticatesWithoutStarVault reports whether the manifests of all nodes' API servers were read, and none can name
 // StarVault as its OIDC issuer. Whatever its host name, that issuer's path is fixed.
 func authenticatesWithoutStarVault(f etcdops.Facts) bool {
-	return len(f.Nodes) > 0 && !slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
+	return len(f.Nodes) > 0 && !slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
 		node, _ := f.ControlPlane.Node(n.Node)
 		manifest, found := node.Manifest(controlplane.APIServer)
 		if !found || len(manifest.Flags) == 0 {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -86,7 +87,7 @@ func describeSilentKubelets(view clusterView, k etcdops.KubernetesVerdict) []msg
 }
 
 // hasJustStarted reports whether a node's etcd started so recently that its kubelet may still be backing off.
-func hasJustStarted(n etcdops.NodeFacts) bool {
+func hasJustStarted(n nodeops.NodeFacts) bool {
 	const reconnectSeconds = 120
 	return n.Service.Up() && n.Service.SinceSeconds > 0 && n.Service.SinceSeconds < reconnectSeconds
 }
@@ -97,12 +98,12 @@ func (c *nodeCase) isControlPlaneDown() bool {
 }
 
 // diskSoon is what is to be said of a disk that is nearly full.
-func diskSoon(causes causeList, n etcdops.NodeFacts) []msg.Msg {
-	for _, d := range []etcdops.DirFacts{n.Data, n.WAL} { // the WAL mostly lies on the same disk
+func diskSoon(causes causeList, n nodeops.NodeFacts) []msg.Msg {
+	for _, d := range []nodeops.DirFacts{n.Data, n.WAL} { // the WAL mostly lies on the same disk
 		if d.TotalBytes <= 0 || d.Error != "" {
 			continue
 		}
-		if full := (d.TotalBytes - d.FreeBytes) * 100 / d.TotalBytes; full >= etcdops.FullSoonPercent {
+		if full := (d.TotalBytes - d.FreeBytes) * 100 / d.TotalBytes; full >= nodeops.FullSoonPercent {
 			return append([]msg.Msg{msg.M("threat.disk", "node", n.Node, "percent", full, "path", d.Path)}, largeThere(causes, n)...)
 		}
 	}
@@ -111,13 +112,13 @@ func diskSoon(causes causeList, n etcdops.NodeFacts) []msg.Msg {
 
 // largeThere names what takes most of the room of a disk that is about to be full. Of one that
 // is full already the cause tells it.
-func largeThere(causes causeList, n etcdops.NodeFacts) []msg.Msg {
+func largeThere(causes causeList, n nodeops.NodeFacts) []msg.Msg {
 	if causes.has(n.Node, "disk-full") {
 		return nil
 	}
 	var large []msg.Msg
 	for _, u := range n.Room.Uses[:min(3, len(n.Room.Uses))] {
-		large = append(large, msg.M("relieve.use", "path", u.Path, "size", etcdops.SizeText(u.Bytes)))
+		large = append(large, msg.M("relieve.use", "path", u.Path, "size", nodeops.SizeText(u.Bytes)))
 	}
 	if len(large) == 0 {
 		return nil
@@ -135,10 +136,10 @@ func peerURLSoon(f etcdops.Facts, hashes hashComparison, causes causeList, c *no
 }
 
 // certsSoon are the certificates of a node that expire soon.
-func certsSoon(n etcdops.NodeFacts, now time.Time) []msg.Msg {
+func certsSoon(n nodeops.NodeFacts, now time.Time) []msg.Msg {
 	var list []msg.Msg
 	for at, cert := range n.Certs {
-		if slices.ContainsFunc(n.Certs[:at], func(c etcdops.CertFacts) bool { return c.Path == cert.Path }) {
+		if slices.ContainsFunc(n.Certs[:at], func(c nodeops.CertFacts) bool { return c.Path == cert.Path }) {
 			continue // one file often serves several purposes
 		}
 		if left := cert.NotAfter.Sub(now); left > 0 && left < etcdops.CertSoon {
@@ -149,16 +150,16 @@ func certsSoon(n etcdops.NodeFacts, now time.Time) []msg.Msg {
 }
 
 // ofRelease is what is to be said of a defect that no log tells of.
-func ofRelease(n etcdops.NodeFacts) []msg.Msg {
-	v, ok := etcdops.ParseVersion(n.Versions.Etcd)
-	if !ok || !etcdops.DefectDataPart.In(v) {
+func ofRelease(n nodeops.NodeFacts) []msg.Msg {
+	v, ok := nodeops.ParseVersion(n.Versions.Etcd)
+	if !ok || !nodeops.DefectDataPart.In(v) {
 		return nil
 	}
-	return []msg.Msg{msg.M("threat.data-part", "node", n.Node, "version", v.String(), "repaired", etcdops.DefectDataPart.RepairedIn(v))}
+	return []msg.Msg{msg.M("threat.data-part", "node", n.Node, "version", v.String(), "repaired", nodeops.DefectDataPart.RepairedIn(v))}
 }
 
 // quotaSoon is what is to be said of the quota of a database before it is reached.
-func quotaSoon(n etcdops.NodeFacts, u etcdops.UsageFacts) []msg.Msg {
+func quotaSoon(n nodeops.NodeFacts, u etcdops.UsageFacts) []msg.Msg {
 	var list []msg.Msg
 	switch {
 	case u.Overfull() && u.Node == n.Node:

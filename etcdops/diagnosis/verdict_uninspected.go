@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // Only novatui's own binary reads database files on a node. Where it did not, a verdict says so, and withholds what
@@ -17,7 +18,7 @@ import (
 
 // checkUninspected adds to a verdict what was not inspected, and withdraws the conclusions that depend on it.
 func checkUninspected(f etcdops.Facts, replaced replacement, v *etcdops.Verdict) {
-	nodes := listUninspected(f, func(etcdops.NodeFacts) bool { return true })
+	nodes := listUninspected(f, func(nodeops.NodeFacts) bool { return true })
 	if len(nodes) == 0 {
 		return
 	}
@@ -35,7 +36,7 @@ func checkUninspected(f etcdops.Facts, replaced replacement, v *etcdops.Verdict)
 	case etcdops.QuestionNewerMember:
 		u.Note = msg.M("uninspected.note.newer-member", "why", why, "nodes", about)
 		u.Disputed = slices.DeleteFunc(slices.Clone(about), func(node string) bool { return provedUseless(*v, node) })
-		if r := v.Recommended; r.Procedure == etcdops.ProcedureRejoin && slices.Contains(u.Disputed, r.Nodes[0]) {
+		if r := v.Recommended; r.Procedure == nodeops.ProcedureRejoin && slices.Contains(u.Disputed, r.Nodes[0]) {
 			v.Recommended = unsafeTo("disputed", "node", r.Nodes[0])
 		}
 	case etcdops.QuestionNewestCopy:
@@ -49,7 +50,7 @@ func checkUninspected(f etcdops.Facts, replaced replacement, v *etcdops.Verdict)
 	default:
 		u.Note = msg.M("uninspected.note.unneeded", "why", why)
 	}
-	if !slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return lacksEvidence(f, n) }) {
+	if !slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return lacksEvidence(f, n) }) {
 		// The data was inspected, but there may be more backups.
 		u.Note = msg.M("uninspected.note.incomplete", "why", why)
 	}
@@ -60,22 +61,22 @@ func findOpenQuestion(f etcdops.Facts, v etcdops.Verdict, uninspected []string) 
 	if v.State != etcdops.ClusterHealthy && v.State != etcdops.ClusterDegraded {
 		return etcdops.QuestionNewestCopy, uninspected
 	}
-	if nodes := listUninspected(f, func(n etcdops.NodeFacts) bool { return olderFile(f, n) != "" && lacksEvidence(f, n) }); len(nodes) > 0 {
+	if nodes := listUninspected(f, func(n nodeops.NodeFacts) bool { return olderFile(f, n) != "" && lacksEvidence(f, n) }); len(nodes) > 0 {
 		return etcdops.QuestionReplaced, nodes
 	}
-	if nodes := listUninspected(f, func(n etcdops.NodeFacts) bool { return uncompared(f, n) && lacksEvidence(f, n) }); len(nodes) > 0 {
+	if nodes := listUninspected(f, func(n nodeops.NodeFacts) bool { return uncompared(f, n) && lacksEvidence(f, n) }); len(nodes) > 0 {
 		return etcdops.QuestionNewerMember, nodes
 	}
 	return "", uninspected
 }
 
 // listUninspected lists the nodes that match and have files that were not read.
-func listUninspected(f etcdops.Facts, match func(etcdops.NodeFacts) bool) []string {
-	return selectNodes(f, func(n etcdops.NodeFacts) bool { return !whyUninspected(f, n).Zero() && match(n) })
+func listUninspected(f etcdops.Facts, match func(nodeops.NodeFacts) bool) []string {
+	return selectNodes(f, func(n nodeops.NodeFacts) bool { return !whyUninspected(f, n).Zero() && match(n) })
 }
 
 // whyUninspected is zero for a node that was searched to the end, and whose files were all read or not needed.
-func whyUninspected(f etcdops.Facts, n etcdops.NodeFacts) msg.Msg {
+func whyUninspected(f etcdops.Facts, n nodeops.NodeFacts) msg.Msg {
 	why := whyUnread(f, n)
 	if dirs := f.Copies.Unsearched[n.Node]; why.Zero() && len(dirs) > 0 {
 		return msg.M("uninspected.why.incomplete", "dirs", shortened(dirs))
@@ -84,7 +85,7 @@ func whyUninspected(f etcdops.Facts, n etcdops.NodeFacts) msg.Msg {
 }
 
 // lacksEvidence reports whether a file that is known to exist on a node, and could change the verdict, was not read.
-func lacksEvidence(f etcdops.Facts, n etcdops.NodeFacts) bool {
+func lacksEvidence(f etcdops.Facts, n nodeops.NodeFacts) bool {
 	if !whyUnread(f, n).Zero() {
 		return true
 	}
@@ -97,7 +98,7 @@ func lacksEvidence(f etcdops.Facts, n etcdops.NodeFacts) bool {
 }
 
 // whyUnread is zero for a node whose files were all read, or were not needed.
-func whyUnread(f etcdops.Facts, n etcdops.NodeFacts) msg.Msg {
+func whyUnread(f etcdops.Facts, n nodeops.NodeFacts) msg.Msg {
 	if !n.Uninspected.Zero() {
 		return n.Uninspected
 	}
@@ -132,7 +133,7 @@ func explainUninspected(f etcdops.Facts, nodes []string) msg.Msg {
 }
 
 // olderFile returns an unread file on a node that may hold the Kubernetes that the served one replaced, or "".
-func olderFile(f etcdops.Facts, n etcdops.NodeFacts) string {
+func olderFile(f etcdops.Facts, n nodeops.NodeFacts) string {
 	serving, ok := servingNode(f)
 	if !ok || !mayReplace(f, serving) {
 		return ""
@@ -142,15 +143,15 @@ func olderFile(f etcdops.Facts, n etcdops.NodeFacts) string {
 	if born.IsZero() && !e.LacksKubernetes() {
 		return "" // It is in use, though not by a Kubernetes that could be identified.
 	}
-	older := slices.DeleteFunc(slices.Clone(n.Snapshots), func(s etcdops.Snapshot) bool {
+	older := slices.DeleteFunc(slices.Clone(n.Snapshots), func(s nodeops.Snapshot) bool {
 		return !mayPredate(f, s, born) || f.CAsCreatedAfter(s.Modified)
 	})
 	if len(older) == 0 && born.IsZero() && len(n.Asides) > 0 {
 		return n.Asides[0]
 	}
-	slices.SortStableFunc(older, func(a, b etcdops.Snapshot) int { return b.Modified.Compare(a.Modified) })
+	slices.SortStableFunc(older, func(a, b nodeops.Snapshot) int { return b.Modified.Compare(a.Modified) })
 	// A file that is older by its date comes before one that is only large, and neither kind stands for the other.
-	dated := slices.IndexFunc(older, func(s etcdops.Snapshot) bool { return s.Modified.Before(born) })
+	dated := slices.IndexFunc(older, func(s nodeops.Snapshot) bool { return s.Modified.Before(born) })
 	if dated < 0 {
 		dated = len(older)
 	}
@@ -159,7 +160,7 @@ func olderFile(f etcdops.Facts, n etcdops.NodeFacts) string {
 
 // findUnreadSnapshot returns the first of a node's snapshots that was not read, or "" if one before it shows whose
 // backups these are. A file that is corrupt, empty, untrusted or of another cluster does not.
-func findUnreadSnapshot(f etcdops.Facts, n etcdops.NodeFacts, served etcdops.EndpointFacts, snapshots []etcdops.Snapshot) string {
+func findUnreadSnapshot(f etcdops.Facts, n nodeops.NodeFacts, served nodeops.EndpointFacts, snapshots []nodeops.Snapshot) string {
 	incomplete := !n.Uninspected.Zero() || len(f.Copies.Unsearched[n.Node]) > 0
 	replaced := f.FindLoss(served).Evidence == etcdops.LossCopy
 	for _, s := range snapshots {
@@ -179,7 +180,7 @@ func findUnreadSnapshot(f etcdops.Facts, n etcdops.NodeFacts, served etcdops.End
 
 // findCopy returns what the search found of a file that the probe listed. Only the search resolves a linked directory,
 // so the two paths may differ.
-func findCopy(f etcdops.Facts, n etcdops.NodeFacts, s etcdops.Snapshot) (etcdops.Copy, bool) {
+func findCopy(f etcdops.Facts, n nodeops.NodeFacts, s nodeops.Snapshot) (etcdops.Copy, bool) {
 	var linked etcdops.Copy
 	for _, c := range f.Copies.List {
 		switch {
@@ -195,7 +196,7 @@ func findCopy(f etcdops.Facts, n etcdops.NodeFacts, s etcdops.Snapshot) (etcdops
 }
 
 // uncompared reports whether a member is down and has a database that was not compared with the quorum's.
-func uncompared(f etcdops.Facts, n etcdops.NodeFacts) bool {
+func uncompared(f etcdops.Facts, n nodeops.NodeFacts) bool {
 	own, _ := f.Copies.Of(n.Node)
 	return !n.Endpoint.Answers && n.Data.HasDB && own.To.Line == etcddb.Unknown
 }
@@ -234,34 +235,34 @@ func DataInDoubt(f etcdops.Facts, v etcdops.Verdict) bool {
 	}
 	n, serves := servingNode(f)
 	switch r := v.Recommended; {
-	case serves && mayReplace(f, n), slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Env.Volume.Unmounted }):
+	case serves && mayReplace(f, n), slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Env.Volume.Unmounted }):
 		return true
 	case v.State == etcdops.ClusterHealthy:
 		return false
 	case !v.Quorum.Holds && slices.ContainsFunc(f.Nodes, runsWithoutServing):
 		return true // only its files tell waiting for peers from being stuck
-	case r.Procedure == etcdops.ProcedureRestart:
+	case r.Procedure == nodeops.ProcedureRestart:
 		// Without quorum the cluster will depend on these databases.
 		return !v.Quorum.Holds || slices.ContainsFunc(f.Nodes, lacksMetaPage)
-	case slices.Contains([]etcdops.Procedure{etcdops.ProcedureFixCause, etcdops.ProcedureRenew, etcdops.ProcedureRelieve, etcdops.ProcedureDefrag}, r.Procedure):
+	case slices.Contains([]nodeops.Procedure{nodeops.ProcedureFixCause, nodeops.ProcedureRenew, nodeops.ProcedureRelieve, nodeops.ProcedureDefrag}, r.Procedure):
 		return false
 	}
-	return slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Reachable })
+	return slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Reachable })
 }
 
 // lacksMetaPage reports whether a database does not begin as one. The log says so only after etcd's next start.
-func lacksMetaPage(n etcdops.NodeFacts) bool {
+func lacksMetaPage(n nodeops.NodeFacts) bool {
 	return !n.Endpoint.Answers && n.Data.HasDB && n.Data.DBUsedBytes == 0
 }
 
 // runsWithoutServing reports whether a member has loaded its data and does not answer clients.
-func runsWithoutServing(n etcdops.NodeFacts) bool {
+func runsWithoutServing(n nodeops.NodeFacts) bool {
 	return n.Endpoint.PeerAnswers && !n.Endpoint.Answers
 }
 
 // mayReplace reports whether a member may serve something else than the cluster's objects, so that the nodes are
 // worth a search.
-func mayReplace(f etcdops.Facts, n etcdops.NodeFacts) bool {
+func mayReplace(f etcdops.Facts, n nodeops.NodeFacts) bool {
 	e := n.Endpoint
 	born := e.Kubernetes.Created
 	switch {
@@ -270,8 +271,8 @@ func mayReplace(f etcdops.Facts, n etcdops.NodeFacts) bool {
 	case f.FindLoss(e).Evidence != "", e.Kubernetes.Absent && e.RaftIndex < youngIndex:
 		return true
 	}
-	return slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
-		return len(n.Asides) > 0 && born.IsZero() || slices.ContainsFunc(n.Snapshots, func(s etcdops.Snapshot) bool {
+	return slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
+		return len(n.Asides) > 0 && born.IsZero() || slices.ContainsFunc(n.Snapshots, func(s nodeops.Snapshot) bool {
 			return mayPredate(f, s, born)
 		})
 	})
@@ -279,6 +280,6 @@ func mayReplace(f etcdops.Facts, n etcdops.NodeFacts) bool {
 
 // mayPredate reports whether an unread snapshot may be older than the served Kubernetes. Copying a file renews its
 // modification time, so its size counts too.
-func mayPredate(f etcdops.Facts, s etcdops.Snapshot, born time.Time) bool {
+func mayPredate(f etcdops.Facts, s nodeops.Snapshot, born time.Time) bool {
 	return born.IsZero() && s.SizeBytes > livedBytes || s.Modified.Before(born) || dwarfsNewCluster(f, s)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/majority"
 )
 
@@ -57,13 +58,13 @@ func newClusterView(f etcdops.Facts) clusterView {
 // quorum tells the membership, and each of its members is on another node. A node that is
 // named by an alias may look like one, which is why no member may be without a node.
 func withoutAbsent(f etcdops.Facts) (rest etcdops.Facts, absent []string) {
-	serves := slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Endpoint.Healthy })
-	placed := !slices.ContainsFunc(f.Members, func(m etcdops.Member) bool { return m.Node == "" })
+	serves := slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Endpoint.Healthy })
+	placed := !slices.ContainsFunc(f.Members, func(m nodeops.Member) bool { return m.Node == "" })
 	if !serves || !placed || f.MembersFrom != etcdops.FromLinearizable && f.MembersFrom != etcdops.FromLocal {
 		return f, nil
 	}
 	rest = f
-	rest.Nodes = slices.DeleteFunc(slices.Clone(f.Nodes), func(n etcdops.NodeFacts) bool {
+	rest.Nodes = slices.DeleteFunc(slices.Clone(f.Nodes), func(n nodeops.NodeFacts) bool {
 		_, listed := f.MemberOf(n.Node)
 		gone := !listed && n.Silent() && !n.Endpoint.Answers
 		if gone {
@@ -83,7 +84,7 @@ func withServersAsMembers(f etcdops.Facts) etcdops.Facts {
 	f.MembersFrom = etcdops.FromEnv
 	for _, n := range f.Nodes {
 		if !n.Distro.NeedsNoMember() {
-			f.Members = append(f.Members, etcdops.Member{Name: cmp.Or(n.Env.Name(), n.Node), Node: n.Node, PeerURLs: n.Env.PeerURLs()})
+			f.Members = append(f.Members, nodeops.Member{Name: cmp.Or(n.Env.Name(), n.Node), Node: n.Node, PeerURLs: n.Env.PeerURLs()})
 		}
 	}
 	return f
@@ -93,7 +94,7 @@ func withServersAsMembers(f etcdops.Facts) etcdops.Facts {
 // reference cluster: a linearizable read through it succeeded, or failed only
 // because of the alarm CORRUPT, which blocks requests and not raft
 // (server/etcdserver/apply: applierV3Corrupt).
-func takesPart(f etcdops.Facts, cluster identity, data dataComparison, n etcdops.NodeFacts) bool {
+func takesPart(f etcdops.Facts, cluster identity, data dataComparison, n nodeops.NodeFacts) bool {
 	e := n.Endpoint
 	if !e.Answers || e.Learner || e.LeaderID == "" || data.servesEmpty() {
 		return false
@@ -106,7 +107,7 @@ func takesPart(f etcdops.Facts, cluster identity, data dataComparison, n etcdops
 
 // isMemberID reports whether the membership knows the id; where no ids are
 // known (a membership read from env files) nothing speaks against it.
-func isMemberID(members []etcdops.Member, id string) bool {
+func isMemberID(members []nodeops.Member, id string) bool {
 	anyID := false
 	for _, m := range members {
 		if m.ID != "" {
@@ -183,7 +184,7 @@ func needsNoMember(c *nodeCase) bool {
 	isOwn := func(host string) bool {
 		address, err := netip.ParseAddr(host)
 		return host == "localhost" || err == nil && address.IsLoopback() || sameMachine(host, n.Address) || sameMachine(host, n.Host.Hostname) ||
-			slices.ContainsFunc(n.Host.Addresses, func(a etcdops.AddressFacts) bool { return a.IP == host })
+			slices.ContainsFunc(n.Host.Addresses, func(a nodeops.AddressFacts) bool { return a.IP == host })
 	}
 	usesExternal := n.Bare() && len(n.APIEtcd) > 0 && !slices.ContainsFunc(hostsOf(n.APIEtcd), isOwn)
 	return !c.listed && (n.Distro.NeedsNoMember() || usesExternal)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/majority"
 )
 
@@ -18,7 +19,7 @@ type dataComparison struct {
 	strangers strangerSet
 	replaced  replacement
 	ahead     etcdops.Copy     // of a member that has what the others lack; without a Kind there is none
-	younger   etcdops.Snapshot // beside which the cluster that has quorum is small and new; zero if there is none
+	younger   nodeops.Snapshot // beside which the cluster that has quorum is small and new; zero if there is none
 }
 
 // compareData makes the comparisons that decide who counts for the quorum.
@@ -125,8 +126,8 @@ func findReplacement(f etcdops.Facts) replacement {
 
 // servingNode is a node whose member serves, the one with the oldest Kubernetes: as long as a member
 // has theirs, another one that came up empty beside it has replaced nothing.
-func servingNode(f etcdops.Facts) (etcdops.NodeFacts, bool) {
-	var found etcdops.NodeFacts
+func servingNode(f etcdops.Facts) (nodeops.NodeFacts, bool) {
+	var found nodeops.NodeFacts
 	for _, n := range f.Nodes {
 		k, best := n.Endpoint.Kubernetes, found.Endpoint.Kubernetes
 		older := k.Known() && (!best.Known() || k.Created.Before(best.Created))
@@ -222,8 +223,8 @@ func servedBytes(f etcdops.Facts) (size int64, restored, ok bool) {
 
 // findYounger returns the newest snapshot on the nodes if the cluster is new and much smaller. Then it may have
 // lost everything, or be new on purpose.
-func findYounger(f etcdops.Facts) etcdops.Snapshot {
-	var newest etcdops.Snapshot
+func findYounger(f etcdops.Facts) nodeops.Snapshot {
+	var newest nodeops.Snapshot
 	for _, n := range f.Nodes {
 		for _, s := range n.Snapshots {
 			if s.Trusted() && s.Modified.After(newest.Modified) {
@@ -232,22 +233,22 @@ func findYounger(f etcdops.Facts) etcdops.Snapshot {
 		}
 	}
 	if !dwarfsNewCluster(f, newest) || f.CollectedAt.Sub(newest.Modified) > recentSnapshot {
-		return etcdops.Snapshot{}
+		return nodeops.Snapshot{}
 	}
 	return newest
 }
 
 // dwarfsNewCluster reports whether the cluster began empty a short while ago, and is much smaller than a snapshot.
-func dwarfsNewCluster(f etcdops.Facts, s etcdops.Snapshot) bool {
+func dwarfsNewCluster(f etcdops.Facts, s nodeops.Snapshot) bool {
 	served, restored, ok := servedBytes(f)
-	isOld := slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Endpoint.RaftIndex > youngIndex })
+	isOld := slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Endpoint.RaftIndex > youngIndex })
 	return ok && !restored && !isOld && s.SizeBytes >= max(livedBytes, dwarfs*served)
 }
 
 // emptied lists the nodes whose members founded such an empty cluster that serves no
 // more, and a node that has data. Without a quorum nothing tells the membership, but a
 // database as etcd makes it at its first start, beside one with data, does.
-func emptied(f etcdops.Facts) (nodes []string, full etcdops.NodeFacts) {
+func emptied(f etcdops.Facts) (nodes []string, full nodeops.NodeFacts) {
 	if _, _, served := servedBytes(f); served {
 		return nil, full
 	}
@@ -272,7 +273,7 @@ func emptied(f etcdops.Facts) (nodes []string, full etcdops.NodeFacts) {
 func markExchanged(f etcdops.Facts, nodes nodeList) {
 	home := map[string]string{} // node → where its data belong
 	for _, c := range nodes {
-		at := slices.IndexFunc(f.Members, func(m etcdops.Member) bool { return m.ID != "" && sameID(m.ID, c.livingID()) })
+		at := slices.IndexFunc(f.Members, func(m nodeops.Member) bool { return m.ID != "" && sameID(m.ID, c.livingID()) })
 		if at < 0 {
 			continue
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // identity says which of the clusters that the nodes name is to be repaired.
@@ -19,7 +20,7 @@ type identity struct {
 func (i identity) isUndecided() bool { return i.id == "" && len(i.rivals) > 0 }
 
 // excludes reports whether a member tells the id of another cluster than this one.
-func (i identity) excludes(e etcdops.EndpointFacts) bool {
+func (i identity) excludes(e nodeops.EndpointFacts) bool {
 	return i.id != "" && e.ClusterID != "" && e.ClusterID != i.id
 }
 
@@ -91,14 +92,14 @@ func referenceCluster(f etcdops.Facts) (id string, rivals []string) {
 // ownMembership gives the membership as the reference cluster itself tells it,
 // where the facts carry another cluster's: the own list of its member that
 // knows most. ok is false when the facts' membership is the right one.
-func ownMembership(f etcdops.Facts, cluster string) (members []etcdops.Member, from string, ok bool) {
-	var best etcdops.EndpointFacts
+func ownMembership(f etcdops.Facts, cluster string) (members []nodeops.Member, from string, ok bool) {
+	var best nodeops.EndpointFacts
 	for _, n := range f.Nodes {
 		e := n.Endpoint
 		if e.ClusterID != cluster || len(e.OwnMembers) == 0 {
 			continue
 		}
-		if slices.ContainsFunc(f.Members, func(m etcdops.Member) bool { return sameID(m.ID, e.MemberID) }) {
+		if slices.ContainsFunc(f.Members, func(m nodeops.Member) bool { return sameID(m.ID, e.MemberID) }) {
 			return nil, "", false
 		}
 		if len(best.OwnMembers) == 0 || e.RaftTerm > best.RaftTerm || e.RaftTerm == best.RaftTerm && e.Applied > best.Applied {
@@ -122,8 +123,8 @@ func ownMembership(f etcdops.Facts, cluster string) (members []etcdops.Member, f
 }
 
 // knownURLs counts the nodes of ours that a member list knows.
-func knownURLs(f etcdops.Facts, list []etcdops.Member) int {
-	return len(selectNodes(f, func(n etcdops.NodeFacts) bool { return overlap(membersURLs(list), n.Env.PeerURLs()) }))
+func knownURLs(f etcdops.Facts, list []nodeops.Member) int {
+	return len(selectNodes(f, func(n nodeops.NodeFacts) bool { return overlap(membersURLs(list), n.Env.PeerURLs()) }))
 }
 
 // separate reports whether nodes serve clusters that have no member in common: the
@@ -174,7 +175,7 @@ func sharesCA(f etcdops.Facts) bool {
 func findOriginalCluster(f etcdops.Facts) string {
 	oldest, _ := servingNode(f)
 	original := oldest.Endpoint
-	isRival := func(n etcdops.NodeFacts) bool {
+	isRival := func(n nodeops.NodeFacts) bool {
 		e := n.Endpoint
 		return e.ClusterID != "" && e.ClusterID != original.ClusterID && !e.HasYoungerKubernetes(original)
 	}
@@ -209,7 +210,7 @@ func restoredLater(f etcdops.Facts) (id string) {
 // restored.
 func superseded(f etcdops.Facts) []string {
 	id := restoredLater(f)
-	return selectNodes(f, func(n etcdops.NodeFacts) bool {
+	return selectNodes(f, func(n nodeops.NodeFacts) bool {
 		e := n.Endpoint
 		return id != "" && (e.Answers || e.PeerAnswers) && e.ClusterID != "" && e.ClusterID != id
 	})

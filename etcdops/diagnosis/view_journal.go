@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/etcdops/logs/logread"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // A run is what one etcd process wrote from its start to its end, with what
@@ -29,7 +29,7 @@ func apart(a, b run) bool {
 
 // readJournal parses a journal and puts it into the order in which it
 // happened: lines may come shuffled, but each knows its time and number.
-func readJournal(journal []etcdops.LogLine) []etcdlog.Line {
+func readJournal(journal []nodeops.LogLine) []etcdlog.Line {
 	lines := make([]etcdlog.Line, 0, len(journal))
 	for _, l := range journal {
 		lines = append(lines, etcdlog.Parse(l))

@@ -7,13 +7,14 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // nodeCase is one node with its journal read.
 type nodeCase struct {
-	facts       etcdops.NodeFacts
+	facts       nodeops.NodeFacts
 	collectedAt time.Time      // by the operator's clock
-	member      etcdops.Member // from the node's own config unless it is listed
+	member      nodeops.Member // from the node's own config unless it is listed
 	listed      bool           // the membership has a member on it
 	healthy     bool           // takes part in a quorum of the cluster that is to be repaired
 	runs        []run          // of the trouble that is on now, newest last
@@ -27,10 +28,10 @@ type nodeCase struct {
 }
 
 // newNodeCase finds a node's member and reads its journal. Of a healthy member only the newest run counts.
-func newNodeCase(f etcdops.Facts, n etcdops.NodeFacts, healthy bool) *nodeCase {
+func newNodeCase(f etcdops.Facts, n nodeops.NodeFacts, healthy bool) *nodeCase {
 	m, listed := f.MemberOf(n.Node)
 	if !listed {
-		m = etcdops.Member{Name: n.Env.Name(), PeerURLs: n.Env.PeerURLs(), ClientURLs: n.Env.ClientURLs(), Node: n.Node}
+		m = nodeops.Member{Name: n.Env.Name(), PeerURLs: n.Env.PeerURLs(), ClientURLs: n.Env.ClientURLs(), Node: n.Node}
 	}
 	runs := current(splitRuns(readJournal(n.Load.WithoutOwnStalls(n.Journal))))
 	if healthy && len(runs) > 1 {
@@ -160,7 +161,7 @@ func (nodes nodeList) listMemberNodes() []string {
 }
 
 // selectNodes returns the names of the nodes whose facts match.
-func selectNodes(f etcdops.Facts, match func(etcdops.NodeFacts) bool) []string {
+func selectNodes(f etcdops.Facts, match func(nodeops.NodeFacts) bool) []string {
 	var names []string
 	for _, n := range f.Nodes {
 		if match(n) {
@@ -171,5 +172,5 @@ func selectNodes(f etcdops.Facts, match func(etcdops.NodeFacts) bool) []string {
 }
 
 func listNodeNames(f etcdops.Facts) []string {
-	return selectNodes(f, func(etcdops.NodeFacts) bool { return true })
+	return selectNodes(f, func(nodeops.NodeFacts) bool { return true })
 }

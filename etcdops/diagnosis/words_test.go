@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // TestSecondNamesAllOfThem: one who reads that a member lost its data must not find out
@@ -64,7 +65,7 @@ func TestHeadlineClaimsWhatWasSeen(t *testing.T) {
 func TestClockIsMeasured(t *testing.T) {
 	f := cluster(3)
 	f.Nodes[1].Host.SkewMillis = 7_290_000
-	f.Nodes[1].Time = etcdops.TimeFacts{Service: "chrony.service"}
+	f.Nodes[1].Time = nodeops.TimeFacts{Service: "chrony.service"}
 	v := Diagnose(f)
 	p := msg.New("en")
 	if got := p.S(v.Second); !strings.Contains(got, "(certain)") {

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // maxEvents bounds the deletions that are kept, and likewise the other events.
@@ -31,7 +31,7 @@ type Event struct {
 	Text msg.Msg
 	Bad  bool
 	// Deleted is the object of an EventDeletion.
-	Deleted objects.Object
+	Deleted kubeobject.Object
 }
 
 // IsDeletion reports whether the event has a deleted object.
@@ -48,13 +48,13 @@ func (m *Monitor) Events() []Event {
 func (m *Monitor) addEvent(e Event) { m.events = appendBounded(m.events, maxEvents, e) }
 
 // IsRoutine reports whether controllers delete objects of this kind all the time.
-func IsRoutine(id objects.Object) bool {
+func IsRoutine(id kubeobject.Object) bool {
 	return slices.Contains([]string{"Pod", "ReplicaSet", "Job", "Endpoints", "EndpointSlice", "ControllerRevision",
 		"CertificateSigningRequest", "IPAddress", "ciliumendpoints.cilium.io", "ciliumidentities.cilium.io", "ipamhandles.crd.projectcalico.org"}, id.Kind)
 }
 
 // RecordDeletions takes objects whose deletion was seen at the given time.
-func (m *Monitor) RecordDeletions(at time.Time, deleted []objects.Object) {
+func (m *Monitor) RecordDeletions(at time.Time, deleted []kubeobject.Object) {
 	var events []Event
 	for _, id := range deleted {
 		if !IsRoutine(id) {
@@ -64,7 +64,7 @@ func (m *Monitor) RecordDeletions(at time.Time, deleted []objects.Object) {
 	m.deletions = appendBounded(m.deletions, maxEvents, events...)
 }
 
-func (m *Monitor) recordChanges(node string, at time.Time, before, now etcdops.EndpointFacts) {
+func (m *Monitor) recordChanges(node string, at time.Time, before, now nodeops.EndpointFacts) {
 	switch {
 	case now.Healthy && !before.Healthy:
 		m.addEvent(Event{At: at, Type: EventMember, Text: msg.M("ui.dash.event.healthy", "node", node)})

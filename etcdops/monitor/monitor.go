@@ -11,15 +11,16 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // Source is a backend of the wizard that can be polled. Its methods may block, and change nothing in etcd.
 type Source interface {
-	PollEndpoint(ctx context.Context, n etcdops.NodeFacts) etcdops.EndpointFacts
-	PollService(ctx context.Context, n etcdops.NodeFacts) etcdops.ServiceFacts
-	PollReadyz(ctx context.Context, n etcdops.NodeFacts) etcdops.ReadyzFacts
-	ReadMetrics(ctx context.Context, n etcdops.NodeFacts) ([]byte, error)
-	MeasureUsage(ctx context.Context, n etcdops.NodeFacts) etcdops.UsageFacts
+	PollEndpoint(ctx context.Context, n nodeops.NodeFacts) nodeops.EndpointFacts
+	PollService(ctx context.Context, n nodeops.NodeFacts) nodeops.ServiceFacts
+	PollReadyz(ctx context.Context, n nodeops.NodeFacts) nodeops.ReadyzFacts
+	ReadMetrics(ctx context.Context, n nodeops.NodeFacts) ([]byte, error)
+	MeasureUsage(ctx context.Context, n nodeops.NodeFacts) etcdops.UsageFacts
 }
 
 const (
@@ -31,13 +32,13 @@ const (
 
 // member is what was last polled on one node.
 type member struct {
-	endpoint etcdops.EndpointFacts
+	endpoint nodeops.EndpointFacts
 	// polledAt is when the request for endpoint was sent, and changedAt when one first returned that state.
 	polledAt, changedAt time.Time
-	readyz              etcdops.ReadyzFacts
+	readyz              nodeops.ReadyzFacts
 	readyzChangedAt     time.Time
 	// service is polled only while the endpoint does not respond.
-	service          etcdops.ServiceFacts
+	service          nodeops.ServiceFacts
 	serviceChangedAt time.Time
 	servicePolledAt  time.Time
 	fsyncs           []Fsyncs
@@ -75,7 +76,7 @@ func appendBounded[T any](list []T, limit int, values ...T) []T {
 
 // RecordEndpoint takes the response to a poll that was sent at the given time, and reports whether the member's state
 // has changed.
-func (m *Monitor) RecordEndpoint(node string, at time.Time, e etcdops.EndpointFacts) bool {
+func (m *Monitor) RecordEndpoint(node string, at time.Time, e nodeops.EndpointFacts) bool {
 	n := m.findMember(node)
 	if !n.polledAt.IsZero() {
 		m.recordChanges(node, at, n.endpoint, e)
@@ -101,7 +102,7 @@ func (m *Monitor) RecordEndpoint(node string, at time.Time, e etcdops.EndpointFa
 	return changed
 }
 
-func isSameState(a, b etcdops.EndpointFacts) bool {
+func isSameState(a, b nodeops.EndpointFacts) bool {
 	return a.Answers == b.Answers && a.Healthy == b.Healthy && slices.Equal(a.Alarms, b.Alarms)
 }
 
@@ -125,7 +126,7 @@ func (m *Monitor) recordRevision(at time.Time, revision int64) {
 }
 
 // RecordReadyz takes the response of a node's API server to a poll that was sent at the given time.
-func (m *Monitor) RecordReadyz(node string, at time.Time, r etcdops.ReadyzFacts) {
+func (m *Monitor) RecordReadyz(node string, at time.Time, r nodeops.ReadyzFacts) {
 	n := m.findMember(node)
 	if n.readyzChangedAt.IsZero() || n.readyz.OK != r.OK {
 		n.readyzChangedAt = at
@@ -202,7 +203,7 @@ func (m *Monitor) UpdateFacts(f etcdops.Facts) etcdops.Facts {
 
 // CanPoll reports whether a node is polled. One that was not reached is left to the next diagnosis: every attempt
 // would be a new SSH login. So is one whose etcd refuses the status to this user.
-func CanPoll(n etcdops.NodeFacts) bool {
+func CanPoll(n nodeops.NodeFacts) bool {
 	e := n.Endpoint
 	return n.Reachable && e.Asked && e.Via == "" && (e.Answers || !e.Denied)
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 var start = time.Date(2026, 11, 3, 14, 0, 0, 0, time.UTC)
@@ -13,13 +14,13 @@ var start = time.Date(2026, 11, 3, 14, 0, 0, 0, time.UTC)
 func after(seconds int) time.Time { return start.Add(time.Duration(seconds) * time.Second) }
 
 var (
-	healthy  = etcdops.EndpointFacts{Asked: true, Answers: true, Healthy: true}
-	noLeader = etcdops.EndpointFacts{Asked: true, Answers: true, HealthError: "etcdserver: no leader"}
-	refused  = etcdops.EndpointFacts{Asked: true, Error: "connect failed: Connection refused"}
-	timedOut = etcdops.EndpointFacts{Asked: true, Error: "no answer within 2s"}
-	frozen   = etcdops.EndpointFacts{Asked: true, Frozen: true}
-	slowRead = etcdops.EndpointFacts{Asked: true, Answers: true, LeaderID: "1"}
-	noSpace  = etcdops.EndpointFacts{Asked: true, Answers: true, Healthy: true, Alarms: []string{etcdops.AlarmNoSpace}}
+	healthy  = nodeops.EndpointFacts{Asked: true, Answers: true, Healthy: true}
+	noLeader = nodeops.EndpointFacts{Asked: true, Answers: true, HealthError: "etcdserver: no leader"}
+	refused  = nodeops.EndpointFacts{Asked: true, Error: "connect failed: Connection refused"}
+	timedOut = nodeops.EndpointFacts{Asked: true, Error: "no answer within 2s"}
+	frozen   = nodeops.EndpointFacts{Asked: true, Frozen: true}
+	slowRead = nodeops.EndpointFacts{Asked: true, Answers: true, LeaderID: "1"}
+	noSpace  = nodeops.EndpointFacts{Asked: true, Answers: true, Healthy: true, Alarms: []string{etcdops.AlarmNoSpace}}
 )
 
 func newHealthyCluster() (etcdops.Facts, etcdops.Verdict) {
@@ -27,8 +28,8 @@ func newHealthyCluster() (etcdops.Facts, etcdops.Verdict) {
 	v := etcdops.Verdict{State: etcdops.ClusterHealthy, Quorum: etcdops.Quorum{Voters: 3, Healthy: 3, Needed: 2, Holds: true}}
 	v.Kubernetes.Writes = etcdops.ClaimWorking
 	for _, node := range []string{"a", "b", "c"} {
-		f.Nodes = append(f.Nodes, etcdops.NodeFacts{Node: node, Reachable: true, Endpoint: healthy, Readyz: etcdops.ReadyzFacts{Asked: true, OK: true}})
-		v.Members = append(v.Members, etcdops.MemberVerdict{Node: node, State: etcdops.StateHealthy, Healthy: true})
+		f.Nodes = append(f.Nodes, nodeops.NodeFacts{Node: node, Reachable: true, Endpoint: healthy, Readyz: nodeops.ReadyzFacts{Asked: true, OK: true}})
+		v.Members = append(v.Members, etcdops.MemberVerdict{Node: node, State: nodeops.StateHealthy, Healthy: true})
 	}
 	return f, v
 }
@@ -37,7 +38,7 @@ func TestEvaluate(t *testing.T) {
 	type poll struct {
 		node   string
 		second int
-		result etcdops.EndpointFacts
+		result nodeops.EndpointFacts
 	}
 	for name, c := range map[string]struct {
 		polls  []poll
@@ -82,7 +83,7 @@ func TestPollsNeverCallABrokenClusterHealthy(t *testing.T) {
 func TestFailedAPIServerOutdatesTheDiagnosis(t *testing.T) {
 	f, v := newHealthyCluster()
 	var m Monitor
-	m.RecordReadyz("a", after(1), etcdops.ReadyzFacts{Asked: true})
+	m.RecordReadyz("a", after(1), nodeops.ReadyzFacts{Asked: true})
 	if s := m.Evaluate(f, v, start); s.State != Degraded || !s.KubernetesDegraded || !s.Outdated {
 		t.Errorf("got %+v", s)
 	}
@@ -206,7 +207,7 @@ func TestLastingDisagreementDoesNotRepeatTheDiagnosis(t *testing.T) {
 	var m Monitor
 	for _, second := range []int{1, 3} {
 		m.RecordEndpoint("a", after(second), healthy)
-		m.RecordReadyz("a", after(second), etcdops.ReadyzFacts{Asked: true})
+		m.RecordReadyz("a", after(second), nodeops.ReadyzFacts{Asked: true})
 	}
 	if s := m.Evaluate(f, v, after(2)); s.Outdated || s.State != WritesBlocked {
 		t.Errorf("got %+v", s)
@@ -219,7 +220,7 @@ func TestReturnAndNewAlarmSupersedeTheDiagnosis(t *testing.T) {
 	alarmed := serving
 	alarmed.Alarms = []string{etcdops.AlarmNoSpace}
 	for name, c := range map[string]struct {
-		diagnosed, polled etcdops.EndpointFacts
+		diagnosed, polled nodeops.EndpointFacts
 		superseded        bool
 	}{
 		"back":        {refused, serving, true},
@@ -238,22 +239,22 @@ func TestReturnAndNewAlarmSupersedeTheDiagnosis(t *testing.T) {
 }
 
 func TestServiceOfADownMember(t *testing.T) {
-	service := func(state etcdops.ServiceState, restarts int) etcdops.ServiceFacts {
-		return etcdops.ServiceFacts{State: state, Restarts: restarts}
+	service := func(state nodeops.ServiceState, restarts int) nodeops.ServiceFacts {
+		return nodeops.ServiceFacts{State: state, Restarts: restarts}
 	}
-	stopped, looping := service(etcdops.ServiceStopped, 0), service(etcdops.ServiceRetrying, 3)
+	stopped, looping := service(nodeops.ServiceStopped, 0), service(nodeops.ServiceRetrying, 3)
 	for name, c := range map[string]struct {
-		diagnosed, polled    etcdops.ServiceFacts
+		diagnosed, polled    nodeops.ServiceFacts
 		second               int
 		outdated, superseded bool
 	}{
 		"started into a crash loop":   {stopped, looping, 1, true, true},
 		"stopped in a crash loop":     {looping, stopped, 1, true, true},
-		"first crash":                 {service(etcdops.ServiceStarting, 0), looping, 1, true, false},
-		"start limit reached":         {looping, service(etcdops.ServiceFailed, 5), 1, true, false},
-		"restarted manually":          {looping, service(etcdops.ServiceRetrying, 1), 1, true, false},
-		"next turn of the crash loop": {looping, service(etcdops.ServiceRunning, 4), 1, false, false},
-		"unreadable":                  {looping, etcdops.ServiceFacts{}, 1, false, false},
+		"first crash":                 {service(nodeops.ServiceStarting, 0), looping, 1, true, false},
+		"start limit reached":         {looping, service(nodeops.ServiceFailed, 5), 1, true, false},
+		"restarted manually":          {looping, service(nodeops.ServiceRetrying, 1), 1, true, false},
+		"next turn of the crash loop": {looping, service(nodeops.ServiceRunning, 4), 1, false, false},
+		"unreadable":                  {looping, nodeops.ServiceFacts{}, 1, false, false},
 		"known before the diagnosis":  {stopped, looping, -1, false, false},
 	} {
 		f, v := newHealthyCluster()

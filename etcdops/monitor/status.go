@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/majority"
 )
 
@@ -59,7 +60,7 @@ const writeSilence = 15 * time.Second
 func (m *Monitor) Evaluate(f etcdops.Facts, v etcdops.Verdict, diagnosedAt time.Time) Status {
 	s := Status{Quorum: v.Quorum, Writes: v.Kubernetes.Writes, NoWritesSince: v.NoWritesSince, At: m.findOldest(f, diagnosedAt)}
 	now := m.UpdateFacts(f)
-	anyNode := func(is func(before, now etcdops.NodeFacts) bool) bool {
+	anyNode := func(is func(before, now nodeops.NodeFacts) bool) bool {
 		for i, n := range now.Nodes {
 			if is(f.Nodes[i], n) {
 				return true
@@ -70,12 +71,12 @@ func (m *Monitor) Evaluate(f etcdops.Facts, v etcdops.Verdict, diagnosedAt time.
 	s.Outdated = anyNode(contradicts)
 	s.Alarms, s.AlarmsKnown = listAlarms(now)
 	switch s.State = ConvertStates(v.State, v.Kubernetes.State); {
-	case anyNode(func(a, b etcdops.NodeFacts) bool { return a.Endpoint.Healthy && !b.Endpoint.Healthy }):
+	case anyNode(func(a, b nodeops.NodeFacts) bool { return a.Endpoint.Healthy && !b.Endpoint.Healthy }):
 		s.recountQuorum(m.countVoters(now, v))
-	case s.State == QuorumLost && anyNode(func(a, b etcdops.NodeFacts) bool { return !a.Endpoint.Healthy && b.Endpoint.Healthy }):
+	case s.State == QuorumLost && anyNode(func(a, b nodeops.NodeFacts) bool { return !a.Endpoint.Healthy && b.Endpoint.Healthy }):
 		// Some quorum is back. Only a diagnosis can tell whether it has the right data.
 		s.State, s.Quorum, s.Writes = Unknown, etcdops.Quorum{}, etcdops.ClaimUnknown
-	case s.State == Healthy && anyNode(func(a, b etcdops.NodeFacts) bool { return a.Readyz.OK && !b.Readyz.OK }):
+	case s.State == Healthy && anyNode(func(a, b nodeops.NodeFacts) bool { return a.Readyz.OK && !b.Readyz.OK }):
 		s.State = Degraded
 	}
 	if len(s.Alarms) > 0 && slices.Contains([]State{Healthy, Degraded, KubernetesDown}, s.State) {
@@ -90,12 +91,12 @@ func (m *Monitor) Evaluate(f etcdops.Facts, v etcdops.Verdict, diagnosedAt time.
 	return s
 }
 
-func contradicts(diagnosed, now etcdops.NodeFacts) bool {
+func contradicts(diagnosed, now nodeops.NodeFacts) bool {
 	return !isSameState(diagnosed.Endpoint, now.Endpoint) || diagnosed.Readyz.OK != now.Readyz.OK || hasServiceChanged(diagnosed.Service, now.Service)
 }
 
 // hasOtherCause reports whether what the diagnosis has said of a member is over, or lacks an alarm.
-func hasOtherCause(diagnosed, now etcdops.NodeFacts) bool {
+func hasOtherCause(diagnosed, now nodeops.NodeFacts) bool {
 	isBack := !diagnosed.Endpoint.Answers && now.Endpoint.Healthy
 	hasNewAlarm := len(diagnosed.Endpoint.Alarms) == 0 && len(now.Endpoint.Alarms) > 0
 	return isBack || hasNewAlarm || wasStartedOrStopped(diagnosed, now)
@@ -110,7 +111,7 @@ func (s *Status) updateMembers(diagnosed etcdops.Facts, v etcdops.Verdict) {
 	s.Members = slices.Clone(v.Members)
 	for i := range s.Members {
 		member := &s.Members[i]
-		at := slices.IndexFunc(s.Facts.Nodes, func(n etcdops.NodeFacts) bool { return n.Node == member.Node })
+		at := slices.IndexFunc(s.Facts.Nodes, func(n nodeops.NodeFacts) bool { return n.Node == member.Node })
 		if at < 0 {
 			continue
 		}
@@ -122,7 +123,7 @@ func (s *Status) updateMembers(diagnosed etcdops.Facts, v etcdops.Verdict) {
 		case before.Answers && !e.Answers, before.Healthy && !e.Healthy, hasServiceChanged(diagnosed.Nodes[at].Service, s.Facts.Nodes[at].Service):
 			member.State, member.Healthy, member.Leader = s.Facts.Nodes[at].PlainState(), false, false
 		case !before.Healthy && e.Healthy: // Only a diagnosis can tell whether it serves the right data.
-			member.State, member.Leader = etcdops.StateUnknown, e.IsLeader()
+			member.State, member.Leader = nodeops.StateUnknown, e.IsLeader()
 		case member.Healthy && e.RaftIndex != before.RaftIndex: // Members are polled at different moments, so each is compared with itself.
 			member.Leader, member.Lag = e.IsLeader(), int64(e.RaftIndex-min(e.Applied, e.RaftIndex)) //nolint:gosec // A negative lag is shown as unknown.
 		}
@@ -131,7 +132,7 @@ func (s *Status) updateMembers(diagnosed etcdops.Facts, v etcdops.Verdict) {
 }
 
 // settleMember fits a member to the state of the cluster, and counts it if it does not respond.
-func (s *Status) settleMember(member *etcdops.MemberVerdict, e etcdops.EndpointFacts) {
+func (s *Status) settleMember(member *etcdops.MemberVerdict, e nodeops.EndpointFacts) {
 	if s.State == QuorumLost { // A leader steps down only some seconds after it has lost its quorum.
 		member.Leader = member.Leader && member.Healthy
 	}
@@ -141,7 +142,7 @@ func (s *Status) settleMember(member *etcdops.MemberVerdict, e etcdops.EndpointF
 }
 
 func isVoter(m etcdops.MemberVerdict) bool {
-	return !m.Member.Learner && m.State != etcdops.StateNoEtcd && m.State != etcdops.StateRemoved
+	return !m.Member.Learner && m.State != nodeops.StateNoEtcd && m.State != nodeops.StateRemoved
 }
 
 func listAlarms(f etcdops.Facts) (alarms []string, known bool) {
@@ -258,11 +259,11 @@ func (m *Monitor) evaluateWrites(s *Status, diagnosedAt time.Time) {
 
 // ShareQuotaAlarm returns the nodes with NOSPACE on every member of a cluster in which one has raised it. All of them
 // refuse writes, whichever has the alarm and whenever it was polled.
-func ShareQuotaAlarm(nodes []etcdops.NodeFacts) []etcdops.NodeFacts {
+func ShareQuotaAlarm(nodes []nodeops.NodeFacts) []nodeops.NodeFacts {
 	shared := slices.Clone(nodes)
 	for i := range shared {
 		e := &shared[i].Endpoint
-		hasRaised := func(o etcdops.NodeFacts) bool {
+		hasRaised := func(o nodeops.NodeFacts) bool {
 			return o.Endpoint.ClusterID == e.ClusterID && slices.Contains(o.Endpoint.Alarms, etcdops.AlarmNoSpace)
 		}
 		if len(e.Alarms) == 0 && e.Answers && slices.ContainsFunc(nodes, hasRaised) {

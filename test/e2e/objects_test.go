@@ -16,6 +16,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/test/hosts"
 	"github.com/novatui/novatui/test/testkit/labtest"
@@ -128,8 +129,8 @@ func ask(t *testing.T, h *hosts.Hosts, into any, args ...string) {
 }
 
 // difference is what changed between two moments, by the resourceVersion of each object.
-func difference(from, to map[objects.Object]string) objects.Difference {
-	d := objects.Difference{Removed: []objects.Object{}, Changed: []objects.Object{}, Added: []objects.Object{}}
+func difference(from, to map[kubeobject.Object]string) objects.Difference {
+	d := objects.Difference{Removed: []kubeobject.Object{}, Changed: []kubeobject.Object{}, Added: []kubeobject.Object{}}
 	for o, version := range from {
 		if now, there := to[o]; !there {
 			d.Removed = append(d.Removed, o)
@@ -142,8 +143,8 @@ func difference(from, to map[objects.Object]string) objects.Difference {
 			d.Added = append(d.Added, o)
 		}
 	}
-	for _, all := range [][]objects.Object{d.Removed, d.Changed, d.Added} {
-		slices.SortFunc(all, func(a, b objects.Object) int {
+	for _, all := range [][]kubeobject.Object{d.Removed, d.Changed, d.Added} {
+		slices.SortFunc(all, func(a, b kubeobject.Object) int {
 			return slices.Compare([]string{a.Kind, a.Namespace, a.Name}, []string{b.Kind, b.Namespace, b.Name})
 		})
 	}
@@ -220,9 +221,9 @@ type read struct {
 }
 
 // at are the objects at a revision, each with its resourceVersion.
-func (k *kubernetes) at(revision int64) map[objects.Object]string {
+func (k *kubernetes) at(revision int64) map[kubeobject.Object]string {
 	k.t.Helper()
-	all := map[objects.Object]string{}
+	all := map[kubeobject.Object]string{}
 	for _, r := range k.resources() {
 		var list struct{ Items []read }
 		k.get(fmt.Sprintf("%s/%s?resourceVersion=%d&resourceVersionMatch=Exact", r.path, r.Name, revision), &list)
@@ -231,7 +232,7 @@ func (k *kubernetes) at(revision int64) map[objects.Object]string {
 			kind = r.Name + "." + r.group
 		}
 		for _, o := range list.Items {
-			all[objects.Object{Kind: kind, Namespace: o.Metadata.Namespace, Name: o.Metadata.Name}] = o.Metadata.ResourceVersion
+			all[kubeobject.Object{Kind: kind, Namespace: o.Metadata.Namespace, Name: o.Metadata.Name}] = o.Metadata.ResourceVersion
 		}
 	}
 	return all

@@ -22,6 +22,7 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/test/suite"
 	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/test/testkit/labtest"
@@ -265,7 +266,7 @@ func TestAuthenticationByCertificatePromotesOnTheLeader(t *testing.T) {
 	for _, node := range w.nodes {
 		settings, err := suite.Settings(w.settings(node))
 		testkit.Must(t, err)
-		paths := etcdops.EnvFacts{Values: settings}.ClientCert()
+		paths := etcdconf.EnvFacts{Values: settings}.ClientCert()
 		pair, err := tls.LoadX509KeyPair(paths.Cert, paths.Key)
 		testkit.Must(t, err)
 		users = append(users, pair.Leaf.Subject.CommonName)

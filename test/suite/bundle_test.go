@@ -18,7 +18,7 @@ import (
 	"github.com/novatui/novatui/app/bundle"
 	"github.com/novatui/novatui/app/practice/lab"
 	"github.com/novatui/novatui/app/session"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/suite"
 	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/test/testkit/labtest"
@@ -108,11 +108,11 @@ func checkOfflinePlan(t *testing.T, b *bundle.Bundle) {
 	t.Helper()
 	verdict, _ := b.Diagnose()
 	r := verdict.Recommended
-	if slices.Contains([]etcdops.Procedure{etcdops.ProcedureNone, etcdops.ProcedureFixCause, etcdops.ProcedureRebuild}, r.Procedure) {
+	if slices.Contains([]nodeops.Procedure{nodeops.ProcedureNone, nodeops.ProcedureFixCause, nodeops.ProcedureRebuild}, r.Procedure) {
 		return
 	}
 	request := backend.PlanRequest{Procedure: r.Procedure, Nodes: r.Nodes}
-	if r.Procedure == etcdops.ProcedureRestore {
+	if r.Procedure == nodeops.ProcedureRestore {
 		source := workflows.FindRecommendedSnapshot(b.Facts, verdict)
 		request.SnapshotNode, request.Snapshot = source.Node, source.Path
 	}

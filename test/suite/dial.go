@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 // Settings reads etcd's settings on a node from its env file, or from its manifest.
@@ -22,9 +22,9 @@ func Settings(file string) (map[string]string, error) {
 		return nil, err
 	}
 	if strings.HasSuffix(file, ".yaml") {
-		return etcdops.ParseManifest(b)
+		return etcdconf.ParseManifest(b)
 	}
-	return etcdops.ParseEnv(b)
+	return etcdconf.ParseEnv(b)
 }
 
 // SoonBack makes a client find a member soon after it has come back.
@@ -40,7 +40,7 @@ func Dial(file string) (*clientv3.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	own := etcdops.EnvFacts{Values: env}.ClientCert()
+	own := etcdconf.EnvFacts{Values: env}.ClientCert()
 	pair, err := tls.LoadX509KeyPair(own.Cert, own.Key)
 	if err != nil {
 		return nil, err

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/suite"
 	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/test/testkit/labtest"
@@ -138,7 +139,7 @@ func TestEarlierVersionsBundlesAreRead(t *testing.T) {
 type conclusion struct {
 	State       etcdops.ClusterState `json:"state"`
 	Recommended struct {
-		Procedure etcdops.Procedure `json:"procedure"`
+		Procedure nodeops.Procedure `json:"procedure"`
 		Recovery  etcdops.Recovery  `json:"recovery"`
 	} `json:"recommended"`
 }

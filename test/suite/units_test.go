@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/app/practice/lab/etcdnode"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/test/suite"
 	"github.com/novatui/novatui/test/testkit/labtest"
 )
@@ -77,7 +77,7 @@ func (w *labWorld) moveSettings(t *testing.T, node string, form func(map[string]
 	if err != nil {
 		t.Fatal(err)
 	}
-	settings, err := etcdops.ParseEnv(text)
+	settings, err := etcdconf.ParseEnv(text)
 	if err != nil {
 		t.Fatal(err)
 	}

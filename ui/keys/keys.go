@@ -89,12 +89,7 @@ const (
 )
 
 // Actions that no screen offers, and that have no key.
-const (
-	// Deprecated: SavePane saves a plan too.
-	SavePlan Action = "save-plan"
-	// Deprecated: SpaceTab measures the database.
-	Usage Action = "usage"
-)
+const ()
 
 // strokes are the keys of each action, the one that is shown first. No two actions share a key, but for the digits,
 // which select whatever the screen has numbered.

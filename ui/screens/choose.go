@@ -8,7 +8,7 @@ import (
 
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/workflows"
@@ -22,12 +22,12 @@ type Choose struct {
 	on    fixID  // under the cursor; empty for the recommended one
 	pane  int    // 0 procedures, 1 nodes, 2 snapshots
 
-	picked map[etcdops.Procedure]map[string]bool // nodes chosen by the operator
+	picked map[nodeops.Procedure]map[string]bool // nodes chosen by the operator
 	// pickedFor are the recommended nodes for which that choice holds.
 	pickedFor []string
 	nodeAt    int
 
-	snapshots []etcdops.Snapshot
+	snapshots []nodeops.Snapshot
 	snapErr   error
 	snapAsked bool
 	snapDone  bool
@@ -52,7 +52,7 @@ type (
 	}
 	snapshotsListed struct {
 		by    *Choose
-		files []etcdops.Snapshot
+		files []nodeops.Snapshot
 		err   error
 	}
 )
@@ -68,7 +68,7 @@ func NewChoose(s *Session) *Choose {
 }
 
 func newFixPanel(s *Session, owner Screen) *Choose {
-	return &Choose{s: s, owner: owner, picked: map[etcdops.Procedure]map[string]bool{}}
+	return &Choose{s: s, owner: owner, picked: map[nodeops.Procedure]map[string]bool{}}
 }
 
 // Step implements Screen.
@@ -170,12 +170,12 @@ func (c *Choose) current() (fix, bool) {
 }
 
 // byHand reports whether a recommendation may be one that novatui does not execute.
-func byHand(p etcdops.Procedure) bool {
-	return p == etcdops.ProcedureNone || p == etcdops.ProcedureFixCause
+func byHand(p nodeops.Procedure) bool {
+	return p == nodeops.ProcedureNone || p == nodeops.ProcedureFixCause
 }
 
 // choosesNodes reports whether a procedure acts on chosen nodes, not on all.
-func choosesNodes(p etcdops.Procedure) bool {
+func choosesNodes(p nodeops.Procedure) bool {
 	return workflows.ScopeOf(p) != workflows.AllNodes
 }
 
@@ -372,7 +372,7 @@ func (c *Choose) enter(a fix) (cmd tea.Cmd) {
 		return nil
 	case a.needsSnapshot() && (!c.snapDone || c.snapErr != nil || len(c.snapshots) == 0):
 		return c.seekSnapshot(a)
-	case a.Procedure == etcdops.ProcedureRebuild && c.s.Facts.FullBackup == "" && c.s.offersFiles():
+	case a.Procedure == nodeops.ProcedureRebuild && c.s.Facts.FullBackup == "" && c.s.offersFiles():
 		return c.s.pickFile(true)
 	case c.towardsSnapshots(a):
 		c.on, c.pane = a.id(), 2

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/theme"
@@ -105,22 +106,22 @@ func (v adviceView) rate(a backend.Assessed) string {
 
 // runbookID is where the catalogue has the text of a procedure. A cause that lies with hosts
 // that do not answer has one of its own: nobody has seen their data, and nobody gets in there.
-func (v adviceView) runbookID(p etcdops.Procedure) string {
+func (v adviceView) runbookID(p nodeops.Procedure) string {
 	nodes := v.verdict.Recommended.Nodes
-	if p == etcdops.ProcedureFixCause && len(nodes) > 0 && !slices.ContainsFunc(nodes, func(node string) bool {
+	if p == nodeops.ProcedureFixCause && len(nodes) > 0 && !slices.ContainsFunc(nodes, func(node string) bool {
 		m, _ := v.verdict.MemberOn(node)
-		return m.State != etcdops.StateUnreachable
+		return m.State != nodeops.StateUnreachable
 	}) {
 		return "ui.runbook.fix-host"
 	}
-	if p == etcdops.ProcedureNone && v.verdict.Recommended.Unsafe {
+	if p == nodeops.ProcedureNone && v.verdict.Recommended.Unsafe {
 		return "ui.manual.unsafe"
 	}
 	return "ui.runbook." + string(p)
 }
 
 // runbookLines is the text of a procedure: what it is, then what it does.
-func (v adviceView) runbookLines(p etcdops.Procedure, w int) []string {
+func (v adviceView) runbookLines(p nodeops.Procedure, w int) []string {
 	id := v.runbookID(p)
 	if !v.P.Has(id) {
 		return v.Paragraph(theme.Plain, msg.M("ui.runbook.missing"), w, 4)
@@ -142,7 +143,7 @@ func stageLine(stage workflows.StageTitle) msg.Msg {
 
 // runbookSteps is the numbered part of a procedure's text: the stages of its plan, or
 // else, of what novatui does not do itself, the catalogue'v.
-func (v adviceView) runbookSteps(p etcdops.Procedure, w int) []string {
+func (v adviceView) runbookSteps(p nodeops.Procedure, w int) []string {
 	var steps []string
 	for _, a := range v.assessed {
 		if a.Procedure == p {
@@ -166,9 +167,9 @@ func (v adviceView) runbookSteps(p etcdops.Procedure, w int) []string {
 
 // wayIfGone is the way to act when a machine does not answer. A diagnosis cannot tell whether it
 // will come back, and recommends to look. That of a drill never does.
-func (v adviceView) wayIfGone() (etcdops.Procedure, bool) {
+func (v adviceView) wayIfGone() (nodeops.Procedure, bool) {
 	i := slices.IndexFunc(v.assessed, backend.Assessed.OnlyIfGone)
-	if i < 0 || v.verdict.Recommended.Procedure != etcdops.ProcedureFixCause {
+	if i < 0 || v.verdict.Recommended.Procedure != nodeops.ProcedureFixCause {
 		return "", false
 	}
 	return v.assessed[i].Procedure, true
@@ -179,11 +180,11 @@ func (v adviceView) wayIfGone() (etcdops.Procedure, bool) {
 func (v adviceView) coachByHand() msg.Msg {
 	r := v.verdict.Recommended
 	switch {
-	case r.Procedure == etcdops.ProcedureNone && !r.Unsafe:
+	case r.Procedure == nodeops.ProcedureNone && !r.Unsafe:
 		return msg.M("ui.coach.healthy")
-	case r.Procedure == etcdops.ProcedureNone:
+	case r.Procedure == nodeops.ProcedureNone:
 		return msg.M("ui.coach.unsafe")
-	case r.Procedure == etcdops.ProcedureFixCause:
+	case r.Procedure == nodeops.ProcedureFixCause:
 		return msg.M("ui.coach.fixcause")
 	}
 	return msg.Msg{}
@@ -213,7 +214,7 @@ func (v adviceView) verdictLook(a backend.Assessed) look {
 }
 
 // nameFix returns what the Fix panel calls a procedure.
-func (v adviceView) nameFix(p etcdops.Procedure) string {
+func (v adviceView) nameFix(p nodeops.Procedure) string {
 	return v.nameRow(fix{Assessed: backend.Assessed{Procedure: p}})
 }
 

@@ -11,12 +11,14 @@ import (
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // lossCheck is the replay or the rescue that runs while the fixes are read, to find out what it loses.
@@ -39,7 +41,7 @@ func (c *Choose) buildRequest(a fix) backend.PlanRequest {
 	if a.needsSnapshot() {
 		snapshot, _ := c.findSnapshot()
 		req.Snapshot, req.SnapshotNode = snapshot.Path, snapshot.Node
-	} else if a.Procedure == etcdops.ProcedureRebuild {
+	} else if a.Procedure == nodeops.ProcedureRebuild {
 		req.Snapshot, req.SnapshotNode = c.s.Facts.FullBackup, etcdops.LocalNode
 	}
 	return req
@@ -133,16 +135,16 @@ func (c *Choose) assessLoss(a fix) dataloss.Statement {
 	switch check := c.findCheck(a); {
 	case check != nil:
 		loss = check.loss
-	case otherNodes || a.Procedure == etcdops.ProcedureRestore || a.Procedure == etcdops.ProcedureRebuild:
+	case otherNodes || a.Procedure == nodeops.ProcedureRestore || a.Procedure == nodeops.ProcedureRebuild:
 		snapshot, _ := c.findSnapshot()
-		loss = workflows.AssessLoss(s.Facts, s.Verdict, workflows.Request{Procedure: a.Procedure, Nodes: c.nodes(a), Gone: a.Gone}, snapshot, a.Recovery)
+		loss = workflows.AssessLoss(s.Facts, s.Verdict, planning.Request{Procedure: a.Procedure, Nodes: c.nodes(a), Gone: a.Gone}, snapshot, a.Recovery)
 	}
 	return loss
 }
 
 // estimate returns how long a fix takes with the operator's choices. A recovery restores more than its snapshot.
 func (c *Choose) estimate(a fix) time.Duration {
-	var source etcdops.Snapshot
+	var source nodeops.Snapshot
 	if a.needsSnapshot() && a.Recovery == "" {
 		source, _ = c.findSnapshot()
 	}

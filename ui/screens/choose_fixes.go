@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/planterms"
@@ -26,7 +27,7 @@ type fix struct {
 
 // fixID identifies a row while fresh facts change the order.
 type fixID struct {
-	Procedure etcdops.Procedure
+	Procedure nodeops.Procedure
 	Recovery  etcdops.Recovery
 }
 
@@ -35,7 +36,7 @@ func (f fix) id() fixID { return fixID{f.Procedure, f.Recovery} }
 
 // needsSnapshot reports whether the fix starts from a snapshot that the operator can choose.
 func (f fix) needsSnapshot() bool {
-	return f.Procedure == etcdops.ProcedureRestore && f.Recovery != etcdops.RecoveryRescue
+	return f.Procedure == nodeops.ProcedureRestore && f.Recovery != etcdops.RecoveryRescue
 }
 
 // isChecked reports whether the row's recovery may run unasked, to find out what it loses.
@@ -61,7 +62,7 @@ func applyRunbookVerdicts(assessed []backend.Assessed) []backend.Assessed {
 
 // listFixes returns the recommended fix, then those that are allowed, need a confirmation, and are blocked. A recommendation
 // that novatui does not run (fix the cause) is a row too. source is as for workflows.AssessRecovery.
-func listFixes(f etcdops.Facts, v etcdops.Verdict, assessed []backend.Assessed, source etcdops.Snapshot) []fix {
+func listFixes(f etcdops.Facts, v etcdops.Verdict, assessed []backend.Assessed, source nodeops.Snapshot) []fix {
 	r := v.Recommended
 	if r.Procedure != "" && !slices.ContainsFunc(assessed, func(a backend.Assessed) bool { return a.Procedure == r.Procedure }) {
 		assessed = append([]backend.Assessed{{Procedure: r.Procedure, Nodes: r.Nodes, Verdict: backend.Allowed, Why: r.Why}}, assessed...)
@@ -98,7 +99,7 @@ func (f fix) rank() int {
 // formatName returns what the panel calls the fix, in a cluster of some state.
 func (f fix) formatName(p *text.Printer, state etcdops.ClusterState) string {
 	switch {
-	case f.Recovery != "" && f.Procedure == etcdops.ProcedureRebuild:
+	case f.Recovery != "" && f.Procedure == nodeops.ProcedureRebuild:
 		return p.T("recovery.fix.rebuild")
 	case f.Recovery != "":
 		return p.T("recovery.fix." + string(f.Recovery))
@@ -106,9 +107,9 @@ func (f fix) formatName(p *text.Printer, state etcdops.ClusterState) string {
 		return p.T("recovery.fix.snapshot-only")
 	case f.isSourceOnly:
 		return p.T("recovery.fix.backup-only")
-	case f.Procedure == etcdops.ProcedureFixCause && f.isAdvice():
+	case f.Procedure == nodeops.ProcedureFixCause && f.isAdvice():
 		return p.T("fix.purpose.by-hand")
-	case f.Procedure == etcdops.ProcedureNone && state != etcdops.ClusterHealthy:
+	case f.Procedure == nodeops.ProcedureNone && state != etcdops.ClusterHealthy:
 		return p.T("ui.incident.wait")
 	}
 	return p.Or("ui.purpose."+string(f.Procedure), p.T("ui.procedure."+string(f.Procedure)))
@@ -137,7 +138,7 @@ func (f fix) explain() msg.Msg {
 
 // describeRecovery returns what a fix with a recovery does.
 func (f fix) describeRecovery() msg.Msg {
-	if f.Procedure == etcdops.ProcedureRebuild {
+	if f.Procedure == nodeops.ProcedureRebuild {
 		return msg.M("recovery.runbook.rebuild")
 	}
 	return msg.M("recovery.runbook." + string(f.Recovery))

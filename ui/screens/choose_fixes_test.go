@@ -7,8 +7,10 @@ import (
 	"github.com/novatui/novatui/app/bundle"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // TestWizardOffersWhatThePlannerReads compares the wizard's rows with the sources of a restore, on the facts of a cluster
@@ -17,7 +19,7 @@ func TestWizardOffersWhatThePlannerReads(t *testing.T) {
 	setWALs := func(first, last uint64) func(*etcdops.Facts) {
 		return func(f *etcdops.Facts) {
 			for i := range f.Nodes {
-				f.Nodes[i].WAL.FirstEntry, f.Nodes[i].Log = first, etcdops.LogFacts{ClusterID: "c1", Term: 2, Index: last, Commit: last}
+				f.Nodes[i].WAL.FirstEntry, f.Nodes[i].Log = first, nodeops.LogFacts{ClusterID: "c1", Term: 2, Index: last, Commit: last}
 			}
 		}
 	}
@@ -43,8 +45,8 @@ func TestWizardOffersWhatThePlannerReads(t *testing.T) {
 			choose := Choose{s: &Session{Facts: b.Facts, Verdict: verdict, Assessed: assessed}}
 			isOffered := slices.ContainsFunc(choose.ranked(), func(row fix) bool { return row.Recovery != "" })
 			source, _ := choose.findSnapshot()
-			plan, err := b.Plan(t.Context(), workflows.Request{
-				Procedure: etcdops.ProcedureRestore, Snapshots: []workflows.SnapshotRef{{Node: source.Node, Path: source.Path}},
+			plan, err := b.Plan(t.Context(), planning.Request{
+				Procedure: nodeops.ProcedureRestore, Snapshots: []planning.SnapshotRef{{Node: source.Node, Path: source.Path}},
 			})
 			testkit.Must(t, err)
 			opened, err := workflows.Open(plan)
@@ -71,11 +73,11 @@ func TestAReplayDoesNotOvertakeAFixThatKeepsTheData(t *testing.T) {
 	b, err := bundle.Read(t.Context(), "../../app/bundle/testdata/all-corrupt.json.gz")
 	testkit.Must(t, err)
 	verdict, _ := b.Diagnose()
-	verdict.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureFixCause}
+	verdict.Recommended = etcdops.Recommendation{Procedure: nodeops.ProcedureFixCause}
 	var got []string
 	for _, row := range listFixes(b.Facts, verdict, []workflows.Assessed{
-		{Procedure: etcdops.ProcedureRestore, Verdict: workflows.Confirm}, {Procedure: etcdops.ProcedureRestart, Verdict: workflows.Allowed},
-	}, etcdops.Snapshot{}) {
+		{Procedure: nodeops.ProcedureRestore, Verdict: workflows.Confirm}, {Procedure: nodeops.ProcedureRestart, Verdict: workflows.Allowed},
+	}, nodeops.Snapshot{}) {
 		got = append(got, row.formatArguments())
 	}
 	if want := []string{"fix-cause", "restart", "restore"}; !slices.Equal(got, want) {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/theme"
@@ -40,7 +41,7 @@ func (c *Choose) renderRemarks(w int) []string {
 	default:
 		remarks = append(remarks, msg.M("runs.open.remark", "what", run.Title, "standing", runhistory.DescribeStanding(run)))
 	}
-	if c.s.Verdict.Recommended.Procedure == etcdops.ProcedureNone {
+	if c.s.Verdict.Recommended.Procedure == nodeops.ProcedureNone {
 		remarks = append(remarks, c.s.tasks.describe()...)
 	}
 	remarks = append(remarks, c.s.buildAdvice().describeIfGone())

@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -72,7 +73,7 @@ func (c *Choose) takeSnapshots(m snapshotsListed) tea.Cmd {
 		return nil
 	}
 	c.snapDone, c.snapErr, c.snapshots = true, m.err, m.files
-	etcdops.SortSnapshots(c.snapshots)
+	nodeops.SortSnapshots(c.snapshots)
 	c.snapAt = workflows.FindDefaultSource(c.snapshots, c.s.Verdict)
 	waiting := c.enterWhenListed
 	c.enterWhenListed = false
@@ -82,18 +83,18 @@ func (c *Choose) takeSnapshots(m snapshotsListed) tea.Cmd {
 	return nil
 }
 
-func (c *Choose) isRecommendedSnapshot(f etcdops.Snapshot) bool {
+func (c *Choose) isRecommendedSnapshot(f nodeops.Snapshot) bool {
 	return nodepath.Join(f.Node, f.Path) == c.s.Verdict.Recommended.Snapshot
 }
 
 // findDefaultSnapshot returns the recommended snapshot, or else the first usable one that the diagnosis has seen.
-func (c *Choose) findDefaultSnapshot() (etcdops.Snapshot, bool) {
+func (c *Choose) findDefaultSnapshot() (nodeops.Snapshot, bool) {
 	source := workflows.FindRecommendedSnapshot(c.s.Facts, c.s.Verdict)
 	return source, source.Path != ""
 }
 
 // findSnapshot returns the snapshot that a restore would use.
-func (c *Choose) findSnapshot() (etcdops.Snapshot, bool) {
+func (c *Choose) findSnapshot() (nodeops.Snapshot, bool) {
 	if len(c.snapshots) > 0 {
 		return c.snapshots[c.snapAt], true
 	}
@@ -102,9 +103,9 @@ func (c *Choose) findSnapshot() (etcdops.Snapshot, bool) {
 
 // findOfferSource returns the snapshot for which recoveries are listed. It is zero while a restore is only an
 // alternative, and for a replay that is recommended or selected, whose row must stay while its snapshot is chosen.
-func (c *Choose) findOfferSource() (source etcdops.Snapshot) {
+func (c *Choose) findOfferSource() (source nodeops.Snapshot) {
 	r := c.s.Verdict.Recommended
-	if r.Procedure == etcdops.ProcedureRestore && r.Recovery != etcdops.RecoveryReplay && c.on.Recovery != etcdops.RecoveryReplay {
+	if r.Procedure == nodeops.ProcedureRestore && r.Recovery != etcdops.RecoveryReplay && c.on.Recovery != etcdops.RecoveryReplay {
 		source, _ = c.findSnapshot()
 	}
 	return source
@@ -118,7 +119,7 @@ func (c *Choose) towardsSnapshots(a fix) bool {
 }
 
 // lacks is how many changes of the newest data a copy does not have; nothing where nobody knows.
-func lacks(f etcdops.Snapshot) cell {
+func lacks(f nodeops.Snapshot) cell {
 	switch {
 	case f.Lacks.Changes > 0:
 		return cell{strconv.FormatInt(f.Lacks.Changes, 10), theme.Warn}
@@ -129,7 +130,7 @@ func lacks(f etcdops.Snapshot) cell {
 }
 
 // folderOf is the path of a copy, or of the data directory that it is in: all databases have one name.
-func folderOf(f etcdops.Snapshot) string { return strings.TrimSuffix(f.Path, "/member/snap/db") }
+func folderOf(f nodeops.Snapshot) string { return strings.TrimSuffix(f.Path, "/member/snap/db") }
 
 // snapshotLines lists what a restore can start from, the newest first, and last those
 // that somebody else could have written.
@@ -153,12 +154,12 @@ func (c *Choose) snapshotLines(w, h int) []string {
 		{title: c.s.P.T("ui.col.taken"), drop: 5},
 	}
 	// How much newer data there are is known where the copies were compared.
-	compared := slices.ContainsFunc(c.snapshots, func(f etcdops.Snapshot) bool { return f.Lacks.Changes > 0 })
+	compared := slices.ContainsFunc(c.snapshots, func(f nodeops.Snapshot) bool { return f.Lacks.Changes > 0 })
 	if compared {
 		cols = append(cols, column{title: c.s.P.T("ui.col.lacks"), right: true})
 	}
 	cols = append(cols, column{title: c.s.P.T("ui.col.path"), path: true})
-	doubts := slices.ContainsFunc(c.snapshots, func(f etcdops.Snapshot) bool { return !f.Trusted() || f.Foreign })
+	doubts := slices.ContainsFunc(c.snapshots, func(f nodeops.Snapshot) bool { return !f.Trusted() || f.Foreign })
 	if doubts {
 		cols = append(cols, column{title: c.s.P.T("ui.col.doubt")})
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/ui/internal/widget"
@@ -35,7 +35,7 @@ func (c *Choose) coachOnObstacle() (msg.Msg, bool) {
 		return msg.M("ui.coach.collecting"), true
 	case c.planning != 0:
 		return msg.M("ui.coach.planning"), true
-	case a.Verdict == backend.Blocked && c.s.Verdict.Recommended.Procedure != etcdops.ProcedureNone:
+	case a.Verdict == backend.Blocked && c.s.Verdict.Recommended.Procedure != nodeops.ProcedureNone:
 		return msg.M("ui.coach.blocked"), true
 	}
 	advice := c.s.buildAdvice()
@@ -45,7 +45,7 @@ func (c *Choose) coachOnObstacle() (msg.Msg, bool) {
 		return msg.M("ui.coach.choose-gone", "procedure", advice.nameFix(way)), true
 	}
 	best := c.options()[0]
-	if a.isAdvice() || best.Procedure == etcdops.ProcedureNone {
+	if a.isAdvice() || best.Procedure == nodeops.ProcedureNone {
 		return advice.coachByHand(), true
 	}
 	switch {
@@ -233,9 +233,9 @@ func (c *Choose) renderRunbook(a fix, w int) []string {
 }
 
 // handiwork opens what a person has to do, with the causes that say it more exactly.
-func (c *Choose) handiwork(p etcdops.Procedure) overlay.Overlay {
+func (c *Choose) handiwork(p nodeops.Procedure) overlay.Overlay {
 	title := procedureName(p)
-	if p == etcdops.ProcedureNone && c.s.Verdict.Recommended.Unsafe {
+	if p == nodeops.ProcedureNone && c.s.Verdict.Recommended.Unsafe {
 		title = msg.M("ui.incident.wait")
 	}
 	return overlay.NewViewer(c.s.Kit, title, func(w int) []string {

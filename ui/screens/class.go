@@ -11,7 +11,7 @@ import (
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -350,5 +350,5 @@ func procedure(name string) msg.Msg {
 	if !msg.Known("ui.procedure." + name) {
 		return msg.Raw(name)
 	}
-	return procedureName(etcdops.Procedure(name))
+	return procedureName(nodeops.Procedure(name))
 }

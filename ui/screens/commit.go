@@ -8,7 +8,7 @@ import (
 
 	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -50,7 +50,7 @@ func (c *Commit) Coach() msg.Msg {
 		return msg.M("drill.coach.compared")
 	}
 	if ids, _ := c.answers(); c.asks == asksProcedure && c.at < len(ids) && msg.Known("ui.runbook."+ids[c.at]) {
-		if ids[c.at] == string(etcdops.ProcedureRestore) { // It stands for both kinds, as in nameAnswer.
+		if ids[c.at] == string(nodeops.ProcedureRestore) { // It stands for both kinds, as in nameAnswer.
 			return msg.M("drill.commit.restore.about")
 		}
 		return msg.M("ui.runbook." + ids[c.at])
@@ -88,12 +88,12 @@ func (c *Commit) Keys() keys.Map {
 func (c *Commit) answers() (ids []string, words []string) {
 	list, name := c.s.drill.Choices(), drills.DescribeCause
 	if c.asks == asksProcedure {
-		isNoAnswer := func(id string) bool { return id == string(etcdops.ProcedureFixCause) } // Drills ask for the repair of etcd.
-		list = append(slices.DeleteFunc(workflows.Repairs(), isNoAnswer), string(etcdops.ProcedureRebuild))
+		isNoAnswer := func(id string) bool { return id == string(nodeops.ProcedureFixCause) } // Drills ask for the repair of etcd.
+		list = append(slices.DeleteFunc(workflows.Repairs(), isNoAnswer), string(nodeops.ProcedureRebuild))
 		if c.s.drill.Begun.Procedure != "" {
 			list = append(list, drills.Resume, drills.Rollback)
 		}
-		name = func(id string) msg.Msg { return procedureName(etcdops.Procedure(id)) }
+		name = func(id string) msg.Msg { return procedureName(nodeops.Procedure(id)) }
 	}
 	ids, words = []string{""}, []string{c.s.P.T("drill.unsure")}
 	for _, id := range list {
@@ -185,15 +185,15 @@ func (c *Commit) Lines(w, h int) []string {
 // nameAnswer returns the label of a fix. The restore includes the WAL replay in every drill, so that its label gives
 // none away.
 func (c *Commit) nameAnswer(id string) string {
-	if id == string(etcdops.ProcedureRestore) {
+	if id == string(nodeops.ProcedureRestore) {
 		return c.s.P.T("drill.commit.restore")
 	}
-	return c.s.P.Or("ui.purpose."+id, c.s.P.S(procedureName(etcdops.Procedure(id))))
+	return c.s.P.Or("ui.purpose."+id, c.s.P.S(procedureName(nodeops.Procedure(id))))
 }
 
 // formatFix returns an answer with its command.
 func (c *Commit) formatFix(id string) string {
-	width := max(32, text.Width(c.nameAnswer(string(etcdops.ProcedureRestore))))
+	width := max(32, text.Width(c.nameAnswer(string(nodeops.ProcedureRestore))))
 	return text.Left(c.nameAnswer(id), width) + "  " + c.s.T.S(theme.Dim, id)
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
@@ -147,6 +147,6 @@ type rollbackPlanned struct {
 
 // planRollback asks for the plan to take a run back. It changes nothing.
 func (s *Session) planRollback(run string) tea.Cmd {
-	req := backend.PlanRequest{Procedure: etcdops.ProcedureRollback, Run: run}
+	req := backend.PlanRequest{Procedure: nodeops.ProcedureRollback, Run: run}
 	return s.Do(func(ctx context.Context) tea.Msg { return rollbackPlanned{run, requestPlan(ctx, s.Back, req)} })
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -81,7 +81,7 @@ func (c *Connect) formatState(node string) cell {
 	case c.s.collecting:
 		return cell{c.s.T.Glyph(theme.Busy) + " " + c.s.P.T("ui.checking"), theme.Accent}
 	}
-	return formatStateCell(c.s.paint(), member{state: etcdops.StateUnknown})
+	return formatStateCell(c.s.paint(), member{state: nodeops.StateUnknown})
 }
 
 func (c *Connect) rows() [][]cell {
@@ -190,7 +190,7 @@ func (c *Connect) choices() []string {
 		return choices
 	}
 	run := c.s.Unfinished[0]
-	hasFailedRestart := run.Procedure == string(etcdops.ProcedureRestart) && run.HasFailed()
+	hasFailedRestart := run.Procedure == string(nodeops.ProcedureRestart) && run.HasFailed()
 	switch {
 	case run.Standing == engine.MustRollBack:
 		return []string{"rollback", "diagnose"}

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/monitor"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/internal/rowquery"
@@ -102,7 +103,7 @@ func (d *Diagnose) aim() {
 		return
 	}
 	for _, r := range rows {
-		if r.state != etcdops.StateHealthy {
+		if r.state != nodeops.StateHealthy {
 			d.selected = r.makeKey()
 			return
 		}
@@ -364,7 +365,7 @@ func (d *Diagnose) goOn() overlay.Overlay {
 }
 
 // procedureName is a procedure in words.
-func procedureName(p etcdops.Procedure) msg.Msg { return msg.M("ui.procedure." + string(p)) }
+func procedureName(p nodeops.Procedure) msg.Msg { return msg.M("ui.procedure." + string(p)) }
 
 // incident is what there is to tell others about the cluster now.
 func (d *Diagnose) incident() workflows.Incident {

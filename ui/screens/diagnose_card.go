@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/logtail"
 	"github.com/novatui/novatui/ui/internal/widget"
@@ -76,7 +77,7 @@ func errWords(kind string) string {
 }
 
 // serviceLine is the service in one line, some time after it was probed.
-func serviceLine(p widget.Painter, u etcdops.ServiceFacts, probeAge time.Duration) string {
+func serviceLine(p widget.Painter, u nodeops.ServiceFacts, probeAge time.Duration) string {
 	state := p.P.Or("ui.unit."+u.Active+"."+u.Sub, u.Words())
 	if u.Pod() {
 		state = p.P.Or("ui.pod."+string(u.State), u.Words())
@@ -95,7 +96,7 @@ func serviceLine(p widget.Painter, u etcdops.ServiceFacts, probeAge time.Duratio
 		parts = append(parts, p.P.T("ui.card.restarts", "n", u.Restarts))
 	}
 	switch {
-	case u.Result != "" && u.Result != etcdops.ResultSuccess && u.Result != "exit-code" && u.Result != "signal":
+	case u.Result != "" && u.Result != nodeops.ResultSuccess && u.Result != "exit-code" && u.Result != "signal":
 		parts = append(parts, p.P.T("ui.card.result", "result", p.P.Or("ui.result."+u.Result, u.Result)))
 	case u.ExitStatus != 0 && (u.ExitCode == "killed" || u.ExitCode == "dumped"):
 		parts = append(parts, p.P.T("ui.card.signal", "signal", u.ExitStatus))
@@ -106,7 +107,7 @@ func serviceLine(p widget.Painter, u etcdops.ServiceFacts, probeAge time.Duratio
 }
 
 // logTail returns the lines of a node's log that mean most: its errors, or else its end.
-func (v causeView) logTail(n etcdops.NodeFacts, most int) []string {
+func (v causeView) logTail(n nodeops.NodeFacts, most int) []string {
 	t := v.logs[n.Node]
 	lines := t.Lines[max(0, len(t.Lines)-most):]
 	if _, found := t.FindError(); found {
@@ -128,7 +129,7 @@ func (v causeView) logLine(l logtail.Line) string {
 }
 
 // hostLine is disk, certificates, clock and API of a node in one line.
-func (v causeView) hostLine(n etcdops.NodeFacts) string {
+func (v causeView) hostLine(n nodeops.NodeFacts) string {
 	var parts []string
 	if n.Data.TotalBytes > 0 {
 		used := 100 * (n.Data.TotalBytes - n.Data.FreeBytes) / n.Data.TotalBytes
@@ -171,7 +172,7 @@ func signed(n int64) string {
 	return text.Int(n)
 }
 
-func firstExpiry(certs []etcdops.CertFacts) (time.Time, bool) {
+func firstExpiry(certs []nodeops.CertFacts) (time.Time, bool) {
 	var first time.Time
 	for _, c := range certs {
 		if !c.NotAfter.IsZero() && (first.IsZero() || c.NotAfter.Before(first)) {

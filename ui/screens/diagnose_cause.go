@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/diagnosis/causechain"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/internal/logtail"
@@ -80,7 +81,7 @@ func (v causeView) renderThreats(w int) (lines []string) {
 	}
 	caution := v.T.S(theme.Warn, v.T.Glyph(theme.Caution)) + " "
 	warnings := slices.Concat(v.verdict.Threats, v.verdict.PotentialLoss.Warnings)
-	if v.verdict.Recommended.Procedure == etcdops.ProcedureRenew {
+	if v.verdict.Recommended.Procedure == nodeops.ProcedureRenew {
 		isOther := func(m msg.Msg) bool { return !strings.Contains(m.ID, "cert") }
 		warnings = append(slices.DeleteFunc(slices.Clone(warnings), isOther), slices.DeleteFunc(warnings, func(m msg.Msg) bool { return !isOther(m) })...)
 	}
@@ -189,7 +190,7 @@ func (v causeView) renderCause(group []causechain.Chain, w int) []string {
 
 // findLastError returns the last error of a member that is not healthy.
 func (v causeView) findLastError(r member) string {
-	if line, found := v.logs[r.node].FindError(); found && r.state != etcdops.StateHealthy {
+	if line, found := v.logs[r.node].FindError(); found && r.state != nodeops.StateHealthy {
 		return line.Text
 	}
 	return ""

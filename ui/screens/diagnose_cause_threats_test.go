@@ -6,11 +6,12 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func TestCausePanelBeginsWithTheReasonForTheFix(t *testing.T) {
 	v := causeView{Painter: newPainter(), verdict: etcdops.Verdict{
-		State: etcdops.ClusterHealthy, Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureRenew},
+		State: etcdops.ClusterHealthy, Recommended: etcdops.Recommendation{Procedure: nodeops.ProcedureRenew},
 		Threats: []msg.Msg{
 			msg.M("threat.quota", "node", "m1", "percent", 90), msg.M("threat.cert", "node", "m2", "path", "/etc/member.pem", "date", "2027-01-14"),
 		},

@@ -6,6 +6,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/monitor"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
@@ -17,9 +18,9 @@ func (d *Diagnose) showsDashboard() bool {
 	s, v := d.s, d.s.Verdict
 	k := v.Kubernetes.State
 	return s.HaveFacts && !s.drill.isBlind() && len(s.Unfinished) == 0 && s.Manual == nil && v.State == etcdops.ClusterHealthy && len(v.Causes) == 0 &&
-		v.Recommended.Procedure == etcdops.ProcedureNone && !v.Recommended.Unsafe &&
+		v.Recommended.Procedure == nodeops.ProcedureNone && !v.Recommended.Unsafe &&
 		k != etcdops.KubernetesDown && k != etcdops.KubernetesDegraded &&
-		!slices.ContainsFunc(judged(s.Facts, v), func(m member) bool { return m.state != etcdops.StateHealthy })
+		!slices.ContainsFunc(judged(s.Facts, v), func(m member) bool { return m.state != nodeops.StateHealthy })
 }
 
 // dashboardKeys are the keys that only the dashboard has.
@@ -36,7 +37,7 @@ func (d *Diagnose) buildDashboard() dashboard.View {
 	v := dashboard.View{
 		Renderer: dashboard.Renderer{Painter: s.paint(), Now: s.readClusterClock()},
 		Facts:    status.Facts, Verdict: s.Verdict, Monitor: &p.Monitor, Events: s.listEvents(),
-		Selected: max(0, slices.IndexFunc(status.Facts.Nodes, func(n etcdops.NodeFacts) bool { return n.Node == selected.node })),
+		Selected: max(0, slices.IndexFunc(status.Facts.Nodes, func(n nodeops.NodeFacts) bool { return n.Node == selected.node })),
 		Usage:    p.usage, UsageAt: p.usageAt, HasTabs: s.features().Monitor != nil && s.Info.Drill == "", Measuring: p.inFlight[pollKey{kind: pollUsage}],
 		Warnings: slices.Concat(s.Verdict.StarVault.Warnings(), []msg.Msg{s.Verdict.Second, s.Verdict.Uninspected.Note}, s.Verdict.Threats),
 	}

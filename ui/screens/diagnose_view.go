@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/internal/logtail"
@@ -196,7 +197,7 @@ func (d *Diagnose) buildTimeline() timeline.View {
 			continue
 		}
 		log, service := d.s.telling[r.node], r.service
-		m := timeline.Member{Node: text.Clean(r.node), Processes: log.Processes, Errors: log.Errors, Healthy: r.state == etcdops.StateHealthy}
+		m := timeline.Member{Node: text.Clean(r.node), Processes: log.Processes, Errors: log.Errors, Healthy: r.state == nodeops.StateHealthy}
 		m.Colour, m.Served = formatStateCell(d.s.paint(), r).token, d.s.served[r.node]
 		if service.Seen() && service.SinceSeconds >= 0 {
 			m.Down = service.Down() || service.FailsAgainAndAgain()

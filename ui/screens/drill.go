@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/internal/text"
@@ -95,13 +96,13 @@ func (d *drilling) blindfold(m FactsCollected) FactsCollected {
 	if !d.isBlind() {
 		return m
 	}
-	v := etcdops.Verdict{State: etcdops.ClusterUnknown, Recommended: etcdops.Recommendation{Procedure: etcdops.ProcedureNone, Why: msg.M("drill.ask")}}
+	v := etcdops.Verdict{State: etcdops.ClusterUnknown, Recommended: etcdops.Recommendation{Procedure: nodeops.ProcedureNone, Why: msg.M("drill.ask")}}
 	for _, was := range m.Verdict.Members {
-		plain := etcdops.MemberVerdict{Member: was.Member, Node: was.Node, State: etcdops.StateUnknown, Leader: was.Leader, Lag: -1}
+		plain := etcdops.MemberVerdict{Member: was.Member, Node: was.Node, State: nodeops.StateUnknown, Leader: was.Leader, Lag: -1}
 		if n, ok := m.Facts.NodeByName(was.Node); ok {
 			plain.State = n.PlainState()
 		}
-		plain.Healthy = plain.State == etcdops.StateHealthy
+		plain.Healthy = plain.State == nodeops.StateHealthy
 		v.Quorum.Voters++
 		if plain.Healthy {
 			v.Quorum.Healthy++
@@ -151,7 +152,7 @@ func (d *drilling) hints(degree int) msg.Msg {
 	case degree == 2:
 		return msg.M("drill.hint.headline", "text", d.verdict.Headline)
 	}
-	return msg.M("drill.hint.answer", "cause", drills.DescribeCause(d.Causes[0]), "procedure", procedureName(etcdops.Procedure(d.Repairs[0])))
+	return msg.M("drill.hint.answer", "cause", drills.DescribeCause(d.Causes[0]), "procedure", procedureName(nodeops.Procedure(d.Repairs[0])))
 }
 
 // recordRun notes a procedure that the trainee has started.

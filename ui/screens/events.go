@@ -8,7 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/monitor"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/dashboard"
@@ -126,7 +126,7 @@ func (t *eventsTab) startUndelete(e monitor.Event, command string) tea.Cmd {
 		return other.Deleted.Namespace == namespace && other.Deleted != e.Deleted
 	})
 	whole := e
-	whole.Deleted = objects.Object{Kind: "Namespace", Name: namespace}
+	whole.Deleted = kubeobject.Object{Kind: "Namespace", Name: namespace}
 	all := t.formatUndelete(whole)
 	if !hasMore || all == "" {
 		return launch.Run(command)

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis/causechain"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/logtail"
 	"github.com/novatui/novatui/ui/internal/widget"
@@ -57,7 +58,7 @@ func (v evidenceView) renderMember(r member, w int) []string {
 
 func (v evidenceView) stateEvidence(r member, w int) []string {
 	out := []string{text.Cut("  "+formatMemberState(v.Painter, v.facts, r.state, r.node), w)}
-	if r.state == etcdops.StateHealthy && len(r.endpoint.Alarms) > 0 {
+	if r.state == nodeops.StateHealthy && len(r.endpoint.Alarms) > 0 {
 		state := formatStateCell(v.Painter, r)
 		out[0] = text.Cut("  "+v.T.S(state.token, state.text), w)
 	}
@@ -125,16 +126,16 @@ func (v evidenceView) restsOn(c etcdops.Cause, w int) []string {
 }
 
 // logged is where in a node's journal a line of evidence stands; -1: not there.
-func logged(n etcdops.NodeFacts, e etcdops.Evidence) int {
+func logged(n nodeops.NodeFacts, e etcdops.Evidence) int {
 	if e.Source != "log" || e.Line < 1 {
 		return -1
 	}
-	return slices.IndexFunc(n.Journal, func(l etcdops.LogLine) bool { return l.N == e.Line })
+	return slices.IndexFunc(n.Journal, func(l nodeops.LogLine) bool { return l.N == e.Line })
 }
 
 // excerpt is the part of a node's journal that a cause rests on, every line
 // with its number.
-func (v evidenceView) excerpt(n etcdops.NodeFacts, c etcdops.Cause, w int) []string {
+func (v evidenceView) excerpt(n nodeops.NodeFacts, c etcdops.Cause, w int) []string {
 	cited, near := map[int]bool{}, map[int]bool{}
 	for _, e := range c.Evidence {
 		if at := logged(n, e); e.Node == n.Node && at >= 0 {
@@ -159,7 +160,7 @@ func (v evidenceView) excerpt(n etcdops.NodeFacts, c etcdops.Cause, w int) []str
 // numbered is a line of a journal with its number, marked where a cause rests
 // on it. A compact one has what an engineer reads, without stack traces; where
 // no cause rests on it, it is cut to one row.
-func (v evidenceView) numbered(l etcdops.LogLine, cited, compact bool, w int) []string {
+func (v evidenceView) numbered(l nodeops.LogLine, cited, compact bool, w int) []string {
 	mark, token := " ", theme.Command
 	switch {
 	case cited:
@@ -252,7 +253,7 @@ func (v evidenceView) pairs(w int, list ...string) []string {
 	return out
 }
 
-func (v evidenceView) endpointEvidence(e etcdops.EndpointFacts, w int) []string {
+func (v evidenceView) endpointEvidence(e nodeops.EndpointFacts, w int) []string {
 	if !e.Asked && !e.Answers {
 		return nil
 	}
@@ -278,7 +279,7 @@ func (v evidenceView) endpointEvidence(e etcdops.EndpointFacts, w int) []string 
 	)
 }
 
-func (v evidenceView) unitEvidence(n etcdops.NodeFacts, w int) []string {
+func (v evidenceView) unitEvidence(n nodeops.NodeFacts, w int) []string {
 	if n.Service.Name == "" {
 		return nil
 	}
@@ -296,7 +297,7 @@ func (v evidenceView) unitEvidence(n etcdops.NodeFacts, w int) []string {
 	return out
 }
 
-func (v evidenceView) fileEvidence(n etcdops.NodeFacts, w int) []string {
+func (v evidenceView) fileEvidence(n nodeops.NodeFacts, w int) []string {
 	if !n.Reachable {
 		return nil
 	}
@@ -308,7 +309,7 @@ func (v evidenceView) fileEvidence(n etcdops.NodeFacts, w int) []string {
 	}
 	for _, d := range []struct {
 		label string
-		dir   etcdops.DirFacts
+		dir   nodeops.DirFacts
 	}{{"data-dir", n.Data}, {"wal-dir", n.WAL}} {
 		if d.dir.Path != "" {
 			out = append(out, v.pairs(w, d.label, d.dir.Path, "", v.dirLine(d.dir), "error", d.dir.Error)...)
@@ -317,7 +318,7 @@ func (v evidenceView) fileEvidence(n etcdops.NodeFacts, w int) []string {
 	return append(out, v.pairs(w, "asides", strings.Join(n.Asides, ", "))...)
 }
 
-func (v evidenceView) dirLine(d etcdops.DirFacts) string {
+func (v evidenceView) dirLine(d nodeops.DirFacts) string {
 	if !d.Exists {
 		return v.P.T("ui.dir.absent")
 	}
@@ -331,7 +332,7 @@ func (v evidenceView) dirLine(d etcdops.DirFacts) string {
 	return strings.Join(parts, " · ")
 }
 
-func (v evidenceView) certEvidence(n etcdops.NodeFacts, w int) []string {
+func (v evidenceView) certEvidence(n nodeops.NodeFacts, w int) []string {
 	var out []string
 	for _, c := range n.Certs {
 		line := v.P.T("ui.cert.valid", "until", c.NotAfter.UTC().Format(time.DateOnly))
@@ -344,7 +345,7 @@ func (v evidenceView) certEvidence(n etcdops.NodeFacts, w int) []string {
 }
 
 // journal is all that was read of the unit's log; what causes rest on is marked.
-func (v evidenceView) journal(n etcdops.NodeFacts, w int) []string {
+func (v evidenceView) journal(n nodeops.NodeFacts, w int) []string {
 	cited := map[int]bool{}
 	for _, c := range v.verdict.Causes {
 		for _, e := range c.Evidence {

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/logpane"
 	"github.com/novatui/novatui/ui/overlay"
@@ -273,7 +274,7 @@ func (e *Execute) end(r engine.Result) tea.Cmd {
 	if r.Outcome == engine.OutcomeDone {
 		e.s.repair.recordCompletion(e.run.ID(), e.progress.plan, e.s.Now())
 		e.s.mended = mended{title: e.progress.plan.Title, at: e.s.Now(), loss: e.progress.plan.Loss}
-		e.s.tasks.record(etcdops.Procedure(e.progress.plan.Procedure), 0) // until its report is there
+		e.s.tasks.record(nodeops.Procedure(e.progress.plan.Procedure), 0) // until its report is there
 		return tea.Batch(e.s.askUnfinished(), e.report())
 	}
 	return tea.Batch(e.s.askUnfinished(), e.status())
@@ -297,7 +298,7 @@ func (e *Execute) showReport(m reported) tea.Cmd {
 		return nil
 	}
 	if !e.progress.stopped() {
-		e.s.tasks.record(etcdops.Procedure(e.progress.plan.Procedure), len(m.report.Todo))
+		e.s.tasks.record(nodeops.Procedure(e.progress.plan.Procedure), len(m.report.Todo))
 	}
 	e.s.drill.recordReport(e.s.Now(), m.report)
 	kept := e.s.keep()         // A resumed drill would find a healthy cluster, and no repair to score.

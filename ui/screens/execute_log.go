@@ -8,8 +8,8 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/logpane"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // pane is a node's output in two forms: raw, and filtered of info lines and expected noise, with JSON summarized. Each has a scrollback
@@ -62,8 +62,8 @@ var tlsError = regexp.MustCompile(`x509: |tls: `)
 func interruptsMembers(plan engine.Plan) bool {
 	return slices.ContainsFunc(plan.Stages, func(stage engine.Stage) bool {
 		return slices.ContainsFunc(stage.Steps, func(step engine.Step) bool {
-			kind, _ := workflows.About(step.ID)
-			return kind == workflows.StepStop || kind == workflows.StepStart || kind == workflows.StepRestart
+			kind, _ := planning.About(step.ID)
+			return kind == planning.StepStop || kind == planning.StepStart || kind == planning.StepRestart
 		})
 	})
 }

@@ -5,14 +5,14 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/theme"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // stepRestoredAside is the step of a rollback that renames the restored data directory.
-const stepRestoredAside workflows.StepKind = "restored-aside"
+const stepRestoredAside planning.StepKind = "restored-aside"
 
 // RenderRunState returns what stopping the run on the screen would leave.
 func (s *Session) RenderRunState(w int) []string {
@@ -26,7 +26,7 @@ func (s *Session) RenderRunState(w int) []string {
 func (e *Execute) renderState(w int) []string {
 	token, state := e.describeState()
 	lines := e.s.paint().Wrap(token, state, w)
-	if at := slices.IndexFunc(e.live.Nodes, func(n etcdops.NodeFacts) bool { return len(n.Endpoint.Alarms) > 0 }); at >= 0 && e.isStatusCurrent() {
+	if at := slices.IndexFunc(e.live.Nodes, func(n nodeops.NodeFacts) bool { return len(n.Endpoint.Alarms) > 0 }); at >= 0 && e.isStatusCurrent() {
 		lines = append(lines, e.s.paint().Wrap(theme.Bad, msg.M("ui.run.state.alarm", "alarms", e.live.Nodes[at].Endpoint.Alarms), w)...)
 	}
 	if at := e.progress.stage(); at >= 0 && !e.progress.ended && len(e.progress.active) > 0 {
@@ -45,10 +45,10 @@ func (e *Execute) describeState() (theme.Token, msg.Msg) {
 	rows := live(e.live)
 	for _, row := range rows {
 		switch row.state {
-		case etcdops.StateNoEtcd:
-		case etcdops.StateHealthy:
+		case nodeops.StateNoEtcd:
+		case nodeops.StateHealthy:
 			serving = append(serving, row.node)
-		case etcdops.StateUnreachable, etcdops.StateNoAccess, etcdops.StateUnknown:
+		case nodeops.StateUnreachable, nodeops.StateNoAccess, nodeops.StateUnknown:
 			unknown = append(unknown, row.node)
 		default:
 			down = append(down, row.node)
@@ -74,15 +74,15 @@ func (e *Execute) describeState() (theme.Token, msg.Msg) {
 // recordStepEnd outdates the status, which must not tell of before the step.
 func (e *Execute) recordStepEnd(ev engine.Event) {
 	e.endedSteps++
-	switch kind, node := workflows.About(ev.Step); {
+	switch kind, node := planning.About(ev.Step); {
 	case ev.Type == engine.StepFailed:
-	case kind == workflows.StepStop:
+	case kind == planning.StepStop:
 		e.stoppedAt[node] = e.endedSteps
-	case kind == workflows.StepStart:
+	case kind == planning.StepStart:
 		e.startedAt[node] = e.endedSteps
-	case kind == workflows.StepAside, kind == stepRestoredAside: // What the member last reported is of the renamed data.
+	case kind == planning.StepAside, kind == stepRestoredAside: // What the member last reported is of the renamed data.
 		delete(e.s.seen, node)
-	case kind == workflows.StepAdd:
+	case kind == planning.StepAdd:
 		e.addedAt[node] = e.endedSteps
 	}
 	e.applySteps(e.endedSteps - 1)
@@ -94,14 +94,14 @@ func (e *Execute) applySteps(steps int) {
 	e.live.Nodes = slices.Clone(e.live.Nodes)
 	for i, n := range e.live.Nodes {
 		if e.stoppedAt[n.Node] > steps {
-			n.Service.State, n.Running, n.Endpoint = etcdops.ServiceStopped, nil, etcdops.EndpointFacts{Asked: true}
+			n.Service.State, n.Running, n.Endpoint = nodeops.ServiceStopped, nil, nodeops.EndpointFacts{Asked: true}
 		}
-		if e.startedAt[n.Node] > max(steps, e.stoppedAt[n.Node]) && n.PlainState() == etcdops.StateStopped {
-			n.Service = etcdops.ServiceFacts{Name: n.Service.Name, State: etcdops.ServiceStarting} // Without its earlier failures.
+		if e.startedAt[n.Node] > max(steps, e.stoppedAt[n.Node]) && n.PlainState() == nodeops.StateStopped {
+			n.Service = nodeops.ServiceFacts{Name: n.Service.Name, State: nodeops.ServiceStarting} // Without its earlier failures.
 		}
 		e.live.Nodes[i] = n
 		if _, isListed := e.live.MemberOf(n.Node); !isListed && e.addedAt[n.Node] > steps {
-			e.live.Members = append(slices.Clone(e.live.Members), etcdops.Member{Node: n.Node})
+			e.live.Members = append(slices.Clone(e.live.Members), nodeops.Member{Node: n.Node})
 		}
 	}
 }

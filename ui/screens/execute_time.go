@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 )
 
@@ -72,7 +73,7 @@ func (e *Execute) lacking() msg.Msg {
 	var names []string
 	for _, m := range live(e.live) {
 		before, _ := e.verdict.MemberOn(m.node)
-		if m.state != etcdops.StateHealthy && (before.Healthy || e.progress.touched[m.node]) {
+		if m.state != nodeops.StateHealthy && (before.Healthy || e.progress.touched[m.node]) {
 			names = append(names, nameMember(e.s.Facts, m.node))
 		}
 	}

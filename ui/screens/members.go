@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/monitor"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -16,10 +17,10 @@ import (
 // member is one row of the status table.
 type member struct {
 	node, name string
-	state      etcdops.MemberState
-	service    etcdops.ServiceFacts
+	state      nodeops.MemberState
+	service    nodeops.ServiceFacts
 	leader     bool
-	endpoint   etcdops.EndpointFacts
+	endpoint   nodeops.EndpointFacts
 	lag        int64
 	// lacksQuorum means that the cluster has none, so that a member which is starting cannot finish.
 	lacksQuorum bool
@@ -33,39 +34,39 @@ type look struct {
 	token theme.Token
 }
 
-var looks = map[etcdops.MemberState]look{
-	etcdops.StateHealthy:      {theme.OK, theme.Good},
-	etcdops.StateLearner:      {theme.Busy, theme.Accent},
-	etcdops.StateUnstarted:    {theme.Busy, theme.Warn},
-	etcdops.StateStarting:     {theme.Busy, theme.Warn},
-	etcdops.StateFailed:       {theme.Fail, theme.Bad},
-	etcdops.StateStopped:      {theme.Fail, theme.Bad},
-	etcdops.StateNotAnswering: {theme.Fail, theme.Bad},
-	etcdops.StateNoQuorum:     {theme.Caution, theme.Bad},
-	etcdops.StateRemoved:      {theme.Idle, theme.Dim},
-	etcdops.StateUnreachable:  {theme.Unknown, theme.Warn},
-	etcdops.StateNoAccess:     {theme.Unknown, theme.Warn},
-	etcdops.StateWrongCluster: {theme.Fail, theme.Bad},
-	etcdops.StateInconsistent: {theme.Fail, theme.Bad},
-	etcdops.StateNoEtcd:       {theme.Idle, theme.Dim},
-	etcdops.StateUnknown:      {theme.Unknown, theme.Warn},
+var looks = map[nodeops.MemberState]look{
+	nodeops.StateHealthy:      {theme.OK, theme.Good},
+	nodeops.StateLearner:      {theme.Busy, theme.Accent},
+	nodeops.StateUnstarted:    {theme.Busy, theme.Warn},
+	nodeops.StateStarting:     {theme.Busy, theme.Warn},
+	nodeops.StateFailed:       {theme.Fail, theme.Bad},
+	nodeops.StateStopped:      {theme.Fail, theme.Bad},
+	nodeops.StateNotAnswering: {theme.Fail, theme.Bad},
+	nodeops.StateNoQuorum:     {theme.Caution, theme.Bad},
+	nodeops.StateRemoved:      {theme.Idle, theme.Dim},
+	nodeops.StateUnreachable:  {theme.Unknown, theme.Warn},
+	nodeops.StateNoAccess:     {theme.Unknown, theme.Warn},
+	nodeops.StateWrongCluster: {theme.Fail, theme.Bad},
+	nodeops.StateInconsistent: {theme.Fail, theme.Bad},
+	nodeops.StateNoEtcd:       {theme.Idle, theme.Dim},
+	nodeops.StateUnknown:      {theme.Unknown, theme.Warn},
 }
 
 // stateLook is a member state as look and word. A member that is started again after
 // each end is failing: nobody should wait for it.
-func stateLook(p widget.Painter, st etcdops.MemberState, u etcdops.ServiceFacts) (look, string) {
-	if (st == etcdops.StateStarting || st == etcdops.StateFailed) && u.FailsAgainAndAgain() {
-		return looks[etcdops.StateFailed], p.P.T("ui.state.failing", "restarts", u.Restarts)
+func stateLook(p widget.Painter, st nodeops.MemberState, u nodeops.ServiceFacts) (look, string) {
+	if (st == nodeops.StateStarting || st == nodeops.StateFailed) && u.FailsAgainAndAgain() {
+		return looks[nodeops.StateFailed], p.P.T("ui.state.failing", "restarts", u.Restarts)
 	}
 	l, ok := looks[st]
 	if !ok {
-		l = looks[etcdops.StateUnknown]
+		l = looks[nodeops.StateUnknown]
 	}
 	return l, p.P.Or("ui.state."+string(st), string(st))
 }
 
 // formatMemberState is the state of the member on a node as mark and word.
-func formatMemberState(p widget.Painter, f etcdops.Facts, st etcdops.MemberState, node string) string {
+func formatMemberState(p widget.Painter, f etcdops.Facts, st nodeops.MemberState, node string) string {
 	n, _ := f.NodeByName(node)
 	l, word := stateLook(p, st, n.Service)
 	return p.T.Status(l.mark, l.token, word)
@@ -77,7 +78,7 @@ func judged(f etcdops.Facts, v etcdops.Verdict) []member {
 	var rows []member
 	placed := map[string]bool{}
 	for _, n := range monitor.ShareQuotaAlarm(f.Nodes) {
-		row := member{node: n.Node, state: etcdops.StateUnknown, service: n.Service, endpoint: n.Endpoint, lag: -1, name: n.Env.Name()}
+		row := member{node: n.Node, state: nodeops.StateUnknown, service: n.Service, endpoint: n.Endpoint, lag: -1, name: n.Env.Name()}
 		if m, ok := v.MemberOn(n.Node); ok {
 			row.fill(m)
 		}
@@ -127,14 +128,14 @@ func live(f etcdops.Facts) []member {
 }
 
 // liveState is what the facts say outright, and whether the cluster still knows the member.
-func liveState(f etcdops.Facts, n etcdops.NodeFacts) etcdops.MemberState {
+func liveState(f etcdops.Facts, n nodeops.NodeFacts) nodeops.MemberState {
 	st := n.PlainState()
 	if _, isMember := f.MemberOf(n.Node); !isMember && (n.Bare() || f.Spare(n)) {
-		return etcdops.StateNoEtcd
+		return nodeops.StateNoEtcd
 	}
 	if _, isMember := f.MemberOf(n.Node); !isMember && f.MembersFrom == etcdops.FromLinearizable &&
-		(st == etcdops.StateStopped || st == etcdops.StateNotAnswering || st == etcdops.StateUnknown) {
-		return etcdops.StateRemoved
+		(st == nodeops.StateStopped || st == nodeops.StateNotAnswering || st == nodeops.StateUnknown) {
+		return nodeops.StateRemoved
 	}
 	return st
 }
@@ -204,10 +205,10 @@ func newValueColumn(title string, minWidth, drop int, read func(*text.Printer, m
 
 func formatStateCell(p widget.Painter, r member) cell {
 	l, word := stateLook(p, r.state, r.service)
-	if r.lacksQuorum && r.state == etcdops.StateStarting && !r.service.FailsAgainAndAgain() {
+	if r.lacksQuorum && r.state == nodeops.StateStarting && !r.service.FailsAgainAndAgain() {
 		word = p.P.T("ui.state.starting.no-quorum")
 	}
-	if r.state == etcdops.StateHealthy && len(r.endpoint.Alarms) > 0 { // it answers, and refuses writes
+	if r.state == nodeops.StateHealthy && len(r.endpoint.Alarms) > 0 { // it answers, and refuses writes
 		l, word = look{theme.Caution, theme.Warn}, p.P.T("ui.state.alarm", "alarm", r.endpoint.Alarms[0])
 	}
 	return cell{p.T.Glyph(l.mark) + " " + word, l.token}
@@ -251,7 +252,7 @@ type sightings map[string]sighting
 
 type sighting struct {
 	at       time.Time
-	endpoint etcdops.EndpointFacts
+	endpoint nodeops.EndpointFacts
 }
 
 // record remembers when each endpoint last answered.

@@ -8,9 +8,9 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/monitor"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/theme"
 )
@@ -31,7 +31,7 @@ type deletionWatch struct {
 type (
 	objectsDeleted struct {
 		watch *deletionWatch
-		ids   []objects.Object
+		ids   []kubeobject.Object
 	}
 	watchEnded struct {
 		watch *deletionWatch
@@ -45,11 +45,11 @@ func (s *Session) watchDeletions() tea.Cmd {
 	if source == nil {
 		return nil
 	}
-	var healthy []etcdops.NodeFacts
+	var healthy []nodeops.NodeFacts
 	if s.HaveFacts && !s.Running && !s.starting && s.Manual == nil && s.Info.Drill == "" {
-		healthy = slices.DeleteFunc(s.EvaluateStatus().Facts.Nodes, func(n etcdops.NodeFacts) bool { return !n.Endpoint.Healthy || !monitor.CanPoll(n) })
+		healthy = slices.DeleteFunc(s.EvaluateStatus().Facts.Nodes, func(n nodeops.NodeFacts) bool { return !n.Endpoint.Healthy || !monitor.CanPoll(n) })
 	}
-	if w != nil && slices.ContainsFunc(healthy, func(n etcdops.NodeFacts) bool { return n.Node == w.node }) &&
+	if w != nil && slices.ContainsFunc(healthy, func(n nodeops.NodeFacts) bool { return n.Node == w.node }) &&
 		(w.err == nil || s.Now().Sub(w.endedAt) < rewatchAfter) {
 		return nil
 	}
@@ -59,7 +59,7 @@ func (s *Session) watchDeletions() tea.Cmd {
 	}
 	next := &deletionWatch{node: healthy[0].Node}
 	cmd, cancel := s.DoCancellable(func(ctx context.Context) tea.Msg {
-		return watchEnded{next, source.WatchDeletions(ctx, healthy[0], func(ids []objects.Object) { s.Send(objectsDeleted{next, ids}) })}
+		return watchEnded{next, source.WatchDeletions(ctx, healthy[0], func(ids []kubeobject.Object) { s.Send(objectsDeleted{next, ids}) })}
 	})
 	s.deletions, next.cancel = next, cancel
 	return cmd

@@ -11,7 +11,7 @@ import (
 
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
@@ -57,7 +57,7 @@ func (r *Report) chooseFirstTask() int {
 		return noTask
 	}
 	isBroken := len(r.report.StillDown) > 0 || r.report.KubernetesFails() || slices.ContainsFunc(r.report.Todo, isRecommendation)
-	if isBroken && tasks[0].Procedure != etcdops.ProcedureRollback {
+	if isBroken && tasks[0].Procedure != nodeops.ProcedureRollback {
 		return noTask
 	}
 	return 0

@@ -10,7 +10,7 @@ import (
 
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
@@ -26,7 +26,7 @@ type Review struct {
 	plan engine.Plan
 	req  backend.PlanRequest
 	// source is read from the plan once, because that parses all its facts.
-	source etcdops.Snapshot
+	source nodeops.Snapshot
 	// recommended is read with it: the diagnosis recommends this very plan.
 	recommended bool
 

@@ -13,8 +13,8 @@ import (
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/theme"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // tile is one of the four answers above the steps.
@@ -89,13 +89,13 @@ func (v planView) listStops() (nodes, servers []string, rolling bool) {
 	for _, stage := range v.Plan.Stages {
 		inStage := 0
 		for _, step := range stage.Steps {
-			switch kind, node := workflows.About(step.ID); kind {
-			case workflows.StepStop, workflows.StepRestart:
+			switch kind, node := planning.About(step.ID); kind {
+			case planning.StepStop, planning.StepRestart:
 				nodes, inStage = planterms.AppendNew(nodes, node), inStage+1
-				rolling = rolling && kind == workflows.StepRestart && inStage == 1
-			case workflows.StepDefrag: // It blocks one member, and the next waits until that one serves again.
+				rolling = rolling && kind == planning.StepRestart && inStage == 1
+			case planning.StepDefrag: // It blocks one member, and the next waits until that one serves again.
 				nodes = planterms.AppendNew(nodes, node)
-			case workflows.StepReloadAPI: // Each has a stage of its own.
+			case planning.StepReloadAPI: // Each has a stage of its own.
 				servers = planterms.AppendNew(servers, node)
 			default:
 			}

@@ -3,7 +3,7 @@ package screens
 import (
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -62,9 +62,9 @@ func (r *Review) buildView() planView {
 }
 
 // findSource returns the snapshot that a plan restores as the planner inspected it, or else as it was requested.
-func findSource(plan engine.Plan, req backend.PlanRequest) etcdops.Snapshot {
+func findSource(plan engine.Plan, req backend.PlanRequest) nodeops.Snapshot {
 	if opened, err := workflows.Open(plan); err == nil && len(opened.Before.Snapshots) > 0 {
 		return opened.Before.Snapshots[0]
 	}
-	return etcdops.Snapshot{Node: req.SnapshotNode, Path: req.Snapshot}
+	return nodeops.Snapshot{Node: req.SnapshotNode, Path: req.Snapshot}
 }

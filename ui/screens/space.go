@@ -9,7 +9,7 @@ import (
 
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/internal/rowquery"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -78,12 +78,12 @@ func (p *space) Init() tea.Cmd {
 }
 
 // findLargest returns the responding member with the largest database.
-func (p *space) findLargest() (etcdops.NodeFacts, bool) {
-	nodes := slices.DeleteFunc(p.s.polls().UpdateFacts(p.s.Facts).Nodes, func(n etcdops.NodeFacts) bool { return !n.Reachable || !n.Endpoint.Answers })
+func (p *space) findLargest() (nodeops.NodeFacts, bool) {
+	nodes := slices.DeleteFunc(p.s.polls().UpdateFacts(p.s.Facts).Nodes, func(n nodeops.NodeFacts) bool { return !n.Reachable || !n.Endpoint.Answers })
 	if len(nodes) == 0 {
-		return etcdops.NodeFacts{}, false
+		return nodeops.NodeFacts{}, false
 	}
-	return slices.MaxFunc(nodes, func(a, b etcdops.NodeFacts) int { return cmp.Compare(a.Endpoint.DBSize, b.Endpoint.DBSize) }), true
+	return slices.MaxFunc(nodes, func(a, b nodeops.NodeFacts) int { return cmp.Compare(a.Endpoint.DBSize, b.Endpoint.DBSize) }), true
 }
 
 func (p *space) measure() tea.Cmd {
@@ -149,7 +149,7 @@ func (p *space) Press(press keys.Press) tea.Cmd {
 			return nil
 		}
 		p.planning = true
-		request := backend.PlanRequest{Procedure: etcdops.ProcedureDefrag}
+		request := backend.PlanRequest{Procedure: nodeops.ProcedureDefrag}
 		return p.s.Do(func(ctx context.Context) tea.Msg { return defragPlanned{requestPlan(ctx, p.s.Back, request)} })
 	default:
 		p.pressOnRankings(press.Action)

@@ -4,13 +4,13 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 )
 
 // leftTasks counts the tasks that the report of a run has left to the operator.
 type leftTasks struct {
-	procedure etcdops.Procedure
+	procedure nodeops.Procedure
 	count     int
 }
 
@@ -19,8 +19,8 @@ type openTasks []leftTasks
 
 // record replaces the tasks that a finished run has made obsolete by its own. Its report lists all that is still wrong
 // with etcd, but cannot tell whether the control plane was restarted after an earlier restore.
-func (o *openTasks) record(p etcdops.Procedure, count int) {
-	settlesRestore := p == etcdops.ProcedureRollback || p == etcdops.ProcedurePostRestore || workflows.ReplacesCluster(p)
+func (o *openTasks) record(p nodeops.Procedure, count int) {
+	settlesRestore := p == nodeops.ProcedureRollback || p == nodeops.ProcedurePostRestore || workflows.ReplacesCluster(p)
 	*o = slices.DeleteFunc(*o, func(t leftTasks) bool { return settlesRestore || !workflows.ReplacesCluster(t.procedure) })
 	if count > 0 {
 		*o = append(*o, leftTasks{p, count})

@@ -4,17 +4,17 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func TestTasksOfARestoreOutliveUnrelatedRuns(t *testing.T) {
-	salvage, rejoin := leftTasks{etcdops.ProcedureSalvage, 3}, leftTasks{etcdops.ProcedureRejoin, 1}
+	salvage, rejoin := leftTasks{nodeops.ProcedureSalvage, 3}, leftTasks{nodeops.ProcedureRejoin, 1}
 	for name, c := range map[string]struct{ runs, want openTasks }{
-		"a defragmentation": {openTasks{salvage, {etcdops.ProcedureDefrag, 0}}, openTasks{salvage}},
+		"a defragmentation": {openTasks{salvage, {nodeops.ProcedureDefrag, 0}}, openTasks{salvage}},
 		"a rejoin":          {openTasks{salvage, rejoin}, openTasks{salvage, rejoin}},
-		"two runs":          {openTasks{salvage, rejoin, {etcdops.ProcedureRestart, 0}}, openTasks{salvage}},
-		"a rollback":        {openTasks{salvage, {etcdops.ProcedureRollback, 0}}, nil},
-		"a postrestore":     {openTasks{salvage, {etcdops.ProcedurePostRestore, 0}}, nil},
+		"two runs":          {openTasks{salvage, rejoin, {nodeops.ProcedureRestart, 0}}, openTasks{salvage}},
+		"a rollback":        {openTasks{salvage, {nodeops.ProcedureRollback, 0}}, nil},
+		"a postrestore":     {openTasks{salvage, {nodeops.ProcedurePostRestore, 0}}, nil},
 		"another salvage":   {openTasks{salvage, salvage}, openTasks{salvage}},
 	} {
 		var got openTasks

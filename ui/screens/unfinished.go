@@ -7,7 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
@@ -44,7 +44,7 @@ func (s *Session) halfDone() (run engine.RunInfo, half bool) {
 // nothing that the run has left half done.
 func (s *Session) healed() bool {
 	return len(s.Unfinished) > 0 && !s.Unfinished[0].Active && s.HaveFacts &&
-		!workflows.HalfDone(etcdops.Procedure(s.Unfinished[0].Procedure), s.Facts, s.Verdict)
+		!workflows.HalfDone(nodeops.Procedure(s.Unfinished[0].Procedure), s.Facts, s.Verdict)
 }
 
 // underway reports whether another process works on the cluster now.

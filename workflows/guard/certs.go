@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/query"
 )
@@ -25,7 +26,7 @@ func RequireValidCerts(nodes []string) Rule {
 			if len(query.Renewals(f, []string{c.Node})) > 0 || pki.PlanRepair(f, []string{c.Node}).Changes(c.Node) {
 				said = msg.M("guard.certs-valid.renew", "node", c.Node, "cause", c.Title)
 				// A second command, for one of the recommended nodes, would be half a repair.
-				if r := v.Recommended; r.Procedure == etcdops.ProcedureRenew && len(r.Nodes) > 1 && slices.Contains(r.Nodes, c.Node) {
+				if r := v.Recommended; r.Procedure == nodeops.ProcedureRenew && len(r.Nodes) > 1 && slices.Contains(r.Nodes, c.Node) {
 					said = msg.M("guard.certs-valid.renew-all", "node", c.Node, "cause", c.Title, "flags", "--node "+strings.Join(r.Nodes, " --node "))
 				}
 			}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/query"
 )
@@ -35,15 +36,15 @@ func CheckDefragVersion() Rule {
 	return Rule{ID: "defrag-version", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
 		said := Pass(msg.M("guard.defrag-version.pass"))
 		for _, n := range f.Nodes {
-			v, ok := etcdops.ParseVersion(n.Endpoint.Version)
-			if !ok || !etcdops.DefectDefragSnapshot.In(v) {
+			v, ok := nodeops.ParseVersion(n.Endpoint.Version)
+			if !ok || !nodeops.DefectDefragSnapshot.In(v) {
 				continue
 			}
-			args := []any{"node", n.Node, "version", n.Endpoint.Version, "repaired", etcdops.DefectDefragSnapshot.RepairedIn(v)}
+			args := []any{"node", n.Node, "version", n.Endpoint.Version, "repaired", nodeops.DefectDefragSnapshot.RepairedIn(v)}
 			switch by := query.Lag(f, n); {
 			case by > query.MaxLag:
 				return Block(msg.M("guard.defrag-version.behind", args...)).WithFact("%d entries behind", by)
-			case etcdops.DefectDefragKilled.In(v):
+			case nodeops.DefectDefragKilled.In(v):
 				said = Warn(msg.M("guard.defrag-version.killed", args...))
 			case said.Status == engine.Pass:
 				said = Warn(msg.M("guard.defrag-version.snapshot", args...))
@@ -67,9 +68,9 @@ func CheckDefragGain() Rule {
 		case len(f.OutOfSpace()) > 0:
 			return Pass(msg.M("guard.defrag-worth.alarm", "nodes", f.OutOfSpace()))
 		case !query.WorthDefrag(f) || len(query.MemberNodes(f)) == 0:
-			return Warn(msg.M("guard.defrag-worth.warn", "free", etcdops.SizeText(free), "size", etcdops.SizeText(size)))
+			return Warn(msg.M("guard.defrag-worth.warn", "free", nodeops.SizeText(free), "size", nodeops.SizeText(size)))
 		}
-		return Pass(msg.M("guard.defrag-worth.pass", "free", etcdops.SizeText(free), "size", etcdops.SizeText(size)))
+		return Pass(msg.M("guard.defrag-worth.pass", "free", nodeops.SizeText(free), "size", nodeops.SizeText(size)))
 	}}
 }
 

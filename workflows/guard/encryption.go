@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/encryption"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/query"
 )
@@ -46,7 +47,7 @@ func compareKeyNames(f etcdops.Facts, c etcdops.Copy, known bool) Result {
 }
 
 // findMissingName blocks for a server that lacks a key's name, and warns of one whose names are unknown.
-func findMissingName(servers []etcdops.NodeFacts, sealed []etcddb.Sealed) (result Result, found bool) {
+func findMissingName(servers []nodeops.NodeFacts, sealed []etcddb.Sealed) (result Result, found bool) {
 	for _, n := range servers {
 		for _, k := range sealed {
 			args := []any{"key", k.Key, "n", k.Objects, "node", n.Node, "path", n.KeyFile}
@@ -80,7 +81,7 @@ func evaluateSamples(f etcdops.Facts, sealed []etcddb.Sealed) Result {
 		return BlockOverridable(joinLines(slices.Concat(describeFailures(check), adviseOnKeys(check))))
 	}
 	var reason string
-	untried := slices.DeleteFunc(slices.Clone(servers), func(n etcdops.NodeFacts) bool {
+	untried := slices.DeleteFunc(slices.Clone(servers), func(n nodeops.NodeFacts) bool {
 		i := slices.IndexFunc(check.Nodes, func(r encryption.Result) bool { return r.Node == n.Node })
 		if i >= 0 {
 			reason = cmp.Or(reason, check.Nodes[i].Error)
@@ -104,7 +105,7 @@ func evaluateSamples(f etcdops.Facts, sealed []etcddb.Sealed) Result {
 
 // askToInstall blocks until the operator agrees to the plan's replacing the config: a key may have been retired
 // because it had leaked. The phrase differs from the one that gives up the encrypted objects.
-func askToInstall(f etcdops.Facts, plan encryption.Installation, untried []etcdops.NodeFacts) Result {
+func askToInstall(f etcdops.Facts, plan encryption.Installation, untried []nodeops.NodeFacts) Result {
 	lines := []msg.Msg{
 		msg.M("guard.encryption-keys.consent", "failures", joinLines(describeFailures(f.Encryption))),
 		msg.M("guard.encryption-keys.replace", "file", plan.From.String()),
@@ -118,10 +119,10 @@ func askToInstall(f etcdops.Facts, plan encryption.Installation, untried []etcdo
 }
 
 // describeDoubts returns what a check without a failure leaves unknown.
-func describeDoubts(check encryption.Check, untried []etcdops.NodeFacts) []msg.Msg {
+func describeDoubts(check encryption.Check, untried []nodeops.NodeFacts) []msg.Msg {
 	var doubts []msg.Msg
 	if len(check.Keys) == 0 { // plaintext is readable unless a configuration says otherwise
-		untried = slices.DeleteFunc(untried, func(n etcdops.NodeFacts) bool { return n.KeyFile == "" })
+		untried = slices.DeleteFunc(untried, func(n nodeops.NodeFacts) bool { return n.KeyFile == "" })
 	}
 	if len(untried) > 0 {
 		doubts = append(doubts, msg.M("guard.encryption-keys.untried", "nodes", query.NodeNames(etcdops.Facts{Nodes: untried})))

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/encryption"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 )
@@ -52,7 +53,7 @@ func TestEncryptionKeysSayWhatIsWrongAndWhatToDo(t *testing.T) {
 		"no flags":     {encryption.Check{Nodes: results{good}}, engine.Warn, "could not check whether the encryption config on b"},
 		"no node does": {encryption.Check{Nodes: results{}, Backups: results{backup}}, engine.Warn, "This config decrypts it: /b/node.tar.gz#etc/enc.yaml"},
 	} {
-		f := etcdops.Facts{Encryption: c.check, Nodes: []etcdops.NodeFacts{{Node: "a", APIServer: etcdops.APIServerPod}, {Node: "b", APIServer: etcdops.APIServerPod}}}
+		f := etcdops.Facts{Encryption: c.check, Nodes: []nodeops.NodeFacts{{Node: "a", APIServer: nodeops.APIServerPod}, {Node: "b", APIServer: nodeops.APIServerPod}}}
 		f.Encryption.Keys = append(f.Encryption.Keys, key1)
 		for i := range f.Encryption.Nodes {
 			f.Encryption.Nodes[i].Node = f.Nodes[i].Node

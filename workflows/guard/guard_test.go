@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/test/testkit/guardtest"
 	"github.com/novatui/novatui/workflows/engine"
@@ -18,7 +19,7 @@ import (
 type cluster struct {
 	etcdops.Facts
 	verdict   etcdops.Verdict
-	snapshots []etcdops.Snapshot
+	snapshots []nodeops.Snapshot
 	rescue    planning.Rescue
 	warning   msg.Msg
 	// option is the boolean parameter of a guard that has one, and gone its list of machines.
@@ -83,7 +84,7 @@ func TestRefusalsQuoteTheRightValue(t *testing.T) {
 		"2027-05-02": {guard.RequireCertsDue(targets, 0), func(c *cluster) {
 			guardtest.AddCerts(&c.Facts, c.CollectedAt.Add(365*day))
 			c.node().Certs[1].NotAfter = c.CollectedAt.Add(180 * day)
-			c.node().Certs = append(c.node().Certs, etcdops.CertFacts{Key: "unread.pem"})
+			c.node().Certs = append(c.node().Certs, nodeops.CertFacts{Key: "unread.pem"})
 		}},
 		"x509: unknown authority": {guard.RequireValidCerts(targets), func(c *cluster) {
 			c.blameCert("cert-bad", target, etcdops.Certain)
@@ -109,7 +110,7 @@ func newCluster() *cluster {
 	return c
 }
 
-func (c *cluster) node() *etcdops.NodeFacts       { return &c.Nodes[1] }
+func (c *cluster) node() *nodeops.NodeFacts       { return &c.Nodes[1] }
 func (c *cluster) member() *etcdops.MemberVerdict { return &c.verdict.Members[1] }
 func (c *cluster) set(name, value string)         { c.node().Env.Values["ETCD_"+name] = value }
 func (c *cluster) flags(flags ...string) {
@@ -131,21 +132,21 @@ func setOption(c *cluster)  { c.option = true }
 func denyLogin(c *cluster)  { c.node().Reachable, c.node().ErrorKind = false, remote.FailureAuth }
 
 func unplug(c *cluster) {
-	*c.node() = etcdops.NodeFacts{Node: target, ErrorKind: remote.FailureSilent}
+	*c.node() = nodeops.NodeFacts{Node: target, ErrorKind: remote.FailureSilent}
 }
 
 // wipe makes the target a machine that was set up anew.
 func wipe(c *cluster) {
 	c.stop(1)
 	n := c.node()
-	*n = etcdops.NodeFacts{
-		Node: target, Address: n.Address, Reachable: true, Host: n.Host, Platform: etcdops.PlatformNone, Data: etcdops.DirFacts{Path: n.Data.Path},
+	*n = nodeops.NodeFacts{
+		Node: target, Address: n.Address, Reachable: true, Host: n.Host, Platform: nodeops.PlatformNone, Data: nodeops.DirFacts{Path: n.Data.Path},
 	}
 }
 
 // addStranger lists a member that runs on none of the nodes.
 func addStranger(c *cluster) {
-	c.Members = append(c.Members, etcdops.Member{ID: "a4", Name: "etcd4", PeerURLs: []string{"https://10.0.0.4:2380"}})
+	c.Members = append(c.Members, nodeops.Member{ID: "a4", Name: "etcd4", PeerURLs: []string{"https://10.0.0.4:2380"}})
 }
 
 func outsideCause(node string, confidence etcdops.Confidence) etcdops.Cause {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/query"
 )
 
@@ -55,7 +56,7 @@ func RequireCompatibleVersions() Rule {
 		low, high := "", ""
 		for _, n := range f.Nodes {
 			v := n.Versions.Etcd
-			if _, readable := etcdops.ParseVersion(v); !readable {
+			if _, readable := nodeops.ParseVersion(v); !readable {
 				continue
 			}
 			if isOlder(v, low) || low == "" {
@@ -65,8 +66,8 @@ func RequireCompatibleVersions() Rule {
 				high = v
 			}
 		}
-		l, okLow := etcdops.ParseVersion(low)
-		h, okHigh := etcdops.ParseVersion(high)
+		l, okLow := nodeops.ParseVersion(low)
+		h, okHigh := nodeops.ParseVersion(high)
 		if okLow && okHigh && (l.Major != h.Major || h.Minor-l.Minor > 1) {
 			return Block(msg.M("guard.versions.block", "low", low, "high", high))
 		}
@@ -79,15 +80,15 @@ func RequireCompatibleVersions() Rule {
 func RequireCompatibleVersionsExcept(node string) Rule {
 	fit := RequireCompatibleVersions()
 	return Rule{ID: fit.ID, Evaluate: func(f etcdops.Facts, v etcdops.Verdict) Result {
-		f.Nodes = slices.DeleteFunc(slices.Clone(f.Nodes), func(n etcdops.NodeFacts) bool { return n.Node == node })
+		f.Nodes = slices.DeleteFunc(slices.Clone(f.Nodes), func(n nodeops.NodeFacts) bool { return n.Node == node })
 		return fit.Evaluate(f, v)
 	}}
 }
 
 // isOlder reports whether release a comes before release b; false where either cannot be read.
 func isOlder(a, b string) bool {
-	v, ok := etcdops.ParseVersion(a)
-	w, ok2 := etcdops.ParseVersion(b)
+	v, ok := nodeops.ParseVersion(a)
+	w, ok2 := nodeops.ParseVersion(b)
 	return ok && ok2 && v != w && w.AtLeast(v.Major, v.Minor, v.Patch)
 }
 
@@ -100,7 +101,7 @@ func RequireChangeable(nodes []string) Rule {
 				return Block(msg.M("guard.changeable.lacks", "node", n.Node, "program", n.Needs.Lacks))
 			}
 			if place := n.Needs.Locked; place != "" {
-				return Block(msg.M("guard.changeable.locked", "node", n.Node, "path", place, "quoted", etcdops.Quoted(place)))
+				return Block(msg.M("guard.changeable.locked", "node", n.Node, "path", place, "quoted", nodeops.Quoted(place)))
 			}
 		}
 		return Pass(msg.M("guard.changeable.pass"))
@@ -113,11 +114,11 @@ func RequireSaneDataDir(nodes []string) Rule {
 	return Rule{ID: "data-dir-sane", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
 		for _, n := range query.Nodes(f, nodes) {
 			dir := n.Env.DataDir()
-			if err := etcdops.ValidateDataDir(dir); err != nil {
+			if err := nodeops.ValidateDataDir(dir); err != nil {
 				return Block(msg.M("guard.data-dir-sane.path", "node", n.Node, "why", innermostLine(err))).WithFact("ETCD_DATA_DIR=%q", dir)
 			}
 			if wal := n.Env.WALDir(); wal != "" {
-				if err := etcdops.ValidateDataDir(wal); err != nil {
+				if err := nodeops.ValidateDataDir(wal); err != nil {
 					return Block(msg.M("guard.data-dir-sane.path", "node", n.Node, "why", innermostLine(err))).WithFact("ETCD_WAL_DIR=%q", wal)
 				}
 			}
@@ -136,12 +137,12 @@ func RequireSaneDataDir(nodes []string) Rule {
 
 // RequireSpace blocks on too few bytes or inodes. Room on the file system of the data directory for what the
 // procedure will put there, in bytes, beside a tenth of head room.
-func RequireSpace(nodes []string, need func(f etcdops.Facts, n etcdops.NodeFacts) int64) Rule {
+func RequireSpace(nodes []string, need func(f etcdops.Facts, n nodeops.NodeFacts) int64) Rule {
 	return Rule{ID: "space", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
 		for _, n := range query.Nodes(f, nodes) {
 			want := need(f, n) + need(f, n)/10
 			if n.Data.FreeBytes < want {
-				return Block(msg.M("guard.space.block", "node", n.Node, "need", etcdops.SizeText(want), "free", etcdops.SizeText(n.Data.FreeBytes))).
+				return Block(msg.M("guard.space.block", "node", n.Node, "need", nodeops.SizeText(want), "free", nodeops.SizeText(n.Data.FreeBytes))).
 					WithFact("%s: free=%d needed=%d", n.Data.Path, n.Data.FreeBytes, want)
 			}
 			if n.Data.FreeInodes >= 0 && n.Data.FreeInodes < 64 {
@@ -265,11 +266,11 @@ func RequireRelief(nodes []string) Rule {
 		if room == 0 {
 			return Pass(msg.M("guard.relief-helps.clock"))
 		}
-		return Pass(msg.M("guard.relief-helps.pass", "size", etcdops.SizeText(room)))
+		return Pass(msg.M("guard.relief-helps.pass", "size", nodeops.SizeText(room)))
 	}}
 }
 
-func explainNoRelief(f etcdops.Facts, n etcdops.NodeFacts, can etcdops.Relief) Result {
+func explainNoRelief(f etcdops.Facts, n nodeops.NodeFacts, can etcdops.Relief) Result {
 	dir, full := n.FullDir()
 	by, wrong := f.ClockOff(n.Node)
 	switch {
@@ -277,8 +278,8 @@ func explainNoRelief(f etcdops.Facts, n etcdops.NodeFacts, can etcdops.Relief) R
 		return Block(msg.M("guard.relief-helps.inodes", "node", n.Node, "path", dir.Path))
 	case full && len(n.Room.Uses) > 0:
 		most := n.Room.Uses[0]
-		return Block(msg.M("guard.relief-helps.little", "node", n.Node, "size", etcdops.SizeText(can.Bytes), "need", etcdops.SizeText(etcdops.RoomBytes),
-			"free", etcdops.SizeText(dir.FreeBytes), "path", most.Path, "most", etcdops.SizeText(most.Bytes)))
+		return Block(msg.M("guard.relief-helps.little", "node", n.Node, "size", nodeops.SizeText(can.Bytes), "need", nodeops.SizeText(nodeops.RoomBytes),
+			"free", nodeops.SizeText(dir.FreeBytes), "path", most.Path, "most", nodeops.SizeText(most.Bytes)))
 	case full:
 		return Block(msg.M("guard.relief-helps.unseen", "node", n.Node)).WithFact("%s", n.Room.Error)
 	case wrong && !n.Time.Looked:

@@ -2,6 +2,8 @@ package guard_test
 
 import (
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/query"
 )
@@ -88,17 +90,17 @@ var hostRows = []testRow{
 		Func: "RequireStopped", ID: "stopped-first",
 		Setup: func(c *cluster) {
 			c.stop(1)
-			c.node().Service.Held, c.node().Ports = true, []etcdops.PortFact{{Port: 2380, Use: "peer"}}
+			c.node().Service.Held, c.node().Ports = true, []etcdconf.PortFact{{Port: 2380, Use: "peer"}}
 		},
 		Rule: func(*cluster) guard.Rule { return guard.RequireStopped(target) },
 		Cases: []testCase{
 			refuses("unreachable", "identity.unseen", denyLogin),
-			refuses("running", "stopped-first.unit", func(c *cluster) { c.node().Service.State = etcdops.ServiceRunning }),
-			refuses("between two restarts", "stopped-first.unit", func(c *cluster) { c.node().Service.State = etcdops.ServiceRetrying }),
+			refuses("running", "stopped-first.unit", func(c *cluster) { c.node().Service.State = nodeops.ServiceRunning }),
+			refuses("between two restarts", "stopped-first.unit", func(c *cluster) { c.node().Service.State = nodeops.ServiceRetrying }),
 			refuses("not masked", "stopped-first.mask", func(c *cluster) { c.node().Service.Held = false }),
 			refuses("directory in use", "stopped-first.held", func(c *cluster) { c.node().Data.Holders = []int{4711} }),
 			refuses("port open", "stopped-first.port", func(c *cluster) { c.node().Ports[0].Listening = true }),
-			passes("metrics port open", "stopped-first.pass", func(c *cluster) { c.node().Ports[0] = etcdops.PortFact{Port: 2381, Use: "metrics", Listening: true} }),
+			passes("metrics port open", "stopped-first.pass", func(c *cluster) { c.node().Ports[0] = etcdconf.PortFact{Port: 2381, Use: "metrics", Listening: true} }),
 		},
 	},
 	{
@@ -136,7 +138,7 @@ var hostRows = []testRow{
 	},
 }
 
-func needKilobyte(etcdops.Facts, etcdops.NodeFacts) int64 { return 1000 }
+func needKilobyte(etcdops.Facts, nodeops.NodeFacts) int64 { return 1000 }
 
 var reliefRows = []testRow{
 	{
@@ -146,7 +148,7 @@ var reliefRows = []testRow{
 		Cases: []testCase{
 			refuses("no inodes", "relief-helps.inodes", func(c *cluster) { c.node().Data.FreeInodes = 0 }),
 			refuses("little to delete", "relief-helps.little", func(c *cluster) { c.node().Room.PackageBytes = 0 }),
-			refuses("usage unknown", "relief-helps.unseen", func(c *cluster) { c.node().Room = etcdops.RoomFacts{} }),
+			refuses("usage unknown", "relief-helps.unseen", func(c *cluster) { c.node().Room = nodeops.RoomFacts{} }),
 			refuses("not full", "relief-helps.nothing", func(c *cluster) { c.node().Data.FreeBytes = 50 << 30 }),
 			passes("more to delete", "relief-helps.pass", func(c *cluster) { c.node().Room.PackageBytes *= 2 }),
 			passes("unreachable", "relief-helps.clock", unplug),
@@ -155,11 +157,11 @@ var reliefRows = []testRow{
 	{
 		Func: "RequireRelief", ID: "relief-helps",
 		Setup: func(c *cluster) {
-			c.node().Host.SkewMillis, c.node().Time = 600_000, etcdops.TimeFacts{Looked: true, Service: "chronyd"}
+			c.node().Host.SkewMillis, c.node().Time = 600_000, nodeops.TimeFacts{Looked: true, Service: "chronyd"}
 		},
 		Rule: func(*cluster) guard.Rule { return guard.RequireRelief(targets) },
 		Cases: []testCase{
-			refuses("time service unknown", "relief-helps.unasked", func(c *cluster) { c.node().Time = etcdops.TimeFacts{} }),
+			refuses("time service unknown", "relief-helps.unasked", func(c *cluster) { c.node().Time = nodeops.TimeFacts{} }),
 			refuses("no time service", "relief-helps.no-service", func(c *cluster) { c.node().Time.Service = "" }),
 			refuses("synchronised", "relief-helps.synchronised", func(c *cluster) { c.node().Time.Synchronised = "yes" }),
 		},
@@ -169,7 +171,7 @@ var reliefRows = []testRow{
 func fillDisk(c *cluster) {
 	n := c.node()
 	n.Data.TotalBytes, n.Data.FreeBytes = 100<<30, 1<<20
-	n.Room = etcdops.RoomFacts{Looked: true, PackageManager: "apt-get", PackageBytes: 1 << 30, Uses: []etcdops.UseFacts{{Path: "/var/log", Bytes: 90 << 30}}}
+	n.Room = nodeops.RoomFacts{Looked: true, PackageManager: "apt-get", PackageBytes: 1 << 30, Uses: []nodeops.UseFacts{{Path: "/var/log", Bytes: 90 << 30}}}
 }
 
 var defragRows = []testRow{

@@ -7,6 +7,8 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/workflows/query"
 )
 
@@ -48,7 +50,7 @@ func RequireSameMachine(planned etcdops.Facts, nodes []string) Rule {
 	}}
 }
 
-func compareMachine(planned, f etcdops.Facts, n etcdops.NodeFacts) (Result, bool) {
+func compareMachine(planned, f etcdops.Facts, n nodeops.NodeFacts) (Result, bool) {
 	if !n.Reachable {
 		return Block(msg.M("guard.identity.unseen", "node", n.Node, "why", n.WhyNot())), true
 	}
@@ -63,7 +65,7 @@ func compareMachine(planned, f etcdops.Facts, n etcdops.NodeFacts) (Result, bool
 
 // findSameMachine finds another node with the same boot id: one machine under two names. (Machine ids alone are
 // often shared by cloned virtual machines.)
-func findSameMachine(f etcdops.Facts, n etcdops.NodeFacts) string {
+func findSameMachine(f etcdops.Facts, n nodeops.NodeFacts) string {
 	for _, o := range f.Nodes {
 		if o.Node != n.Node && o.Reachable && o.Root == n.Root && n.Host.BootID != "" && o.Host.BootID == n.Host.BootID {
 			return o.Node
@@ -74,11 +76,11 @@ func findSameMachine(f etcdops.Facts, n etcdops.NodeFacts) string {
 
 // compareEnv compares the settings with the unit and the membership. A member that starts with the data it has may
 // be known by a name that its node had while the data of two were exchanged.
-func compareEnv(f etcdops.Facts, n etcdops.NodeFacts, newData bool) (Result, bool) {
+func compareEnv(f etcdops.Facts, n nodeops.NodeFacts, newData bool) (Result, bool) {
 	switch {
 	case n.Env.Path == "": // the look was cut off before it came there
 		return Block(msg.M("guard.identity.unseen", "node", n.Node, "why", n.WhyNot())), true
-	case n.Platform == etcdops.PlatformNone && f.Platform().Traits().Pods:
+	case n.Platform == nodeops.PlatformNone && f.Platform().Traits().Pods:
 		return Block(msg.M("guard.identity.no-manifest", "node", n.Node)), true
 	case !n.Env.Exists && len(n.Env.From) == 0 || n.Env.Error != "":
 		return Block(msg.M("guard.identity.env", "node", n.Node, "path", n.Env.Path)).WithFact("%s", n.Env.Error), true
@@ -96,7 +98,7 @@ func compareEnv(f etcdops.Facts, n etcdops.NodeFacts, newData bool) (Result, boo
 }
 
 // compareMembership compares the settings with the membership.
-func compareMembership(f etcdops.Facts, n etcdops.NodeFacts, newData bool) (Result, bool) {
+func compareMembership(f etcdops.Facts, n nodeops.NodeFacts, newData bool) (Result, bool) {
 	for _, m := range f.Members {
 		sharesURL := slices.ContainsFunc(m.PeerURLs, func(u string) bool { return slices.Contains(n.Env.PeerURLs(), u) }) || n.BecomesMember(m)
 		switch {
@@ -112,7 +114,7 @@ func compareMembership(f etcdops.Facts, n etcdops.NodeFacts, newData bool) (Resu
 // findOverridingFlag finds a setting of the unit's command line because of which the env file does not tell who the
 // member is and where its data lie: everything known of them, and everything done to them, would be about something
 // else.
-func findOverridingFlag(n etcdops.NodeFacts) string {
+func findOverridingFlag(n nodeops.NodeFacts) string {
 	if _, set := n.Flag("config-file"); set && len(n.Env.From) == 0 { // nobody could read it
 		return "--config-file"
 	}
@@ -161,7 +163,7 @@ func RequireEnvEffective(nodes []string) Rule {
 // same cluster, unless its data shows that: a member with data ignores them, and a restore rewrites them.
 func RequireSameCluster() Rule {
 	return Rule{ID: "same-cluster", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
-		var first etcdops.NodeFacts
+		var first nodeops.NodeFacts
 		for _, n := range f.Nodes {
 			if !n.Reachable || f.SetUpAgain(n) {
 				continue
@@ -199,7 +201,7 @@ func belongTogether(f etcdops.Facts, node, other string) bool {
 // findDisagreeingNode names a node whose settings tell of another cluster than those of n, which list the members
 // own. Where a node only lists the members of the day on which it joined, as kubeadm leaves it, none of them may be
 // another one than the node of that name.
-func findDisagreeingNode(f etcdops.Facts, n, first etcdops.NodeFacts, own []string) string {
+func findDisagreeingNode(f etcdops.Facts, n, first nodeops.NodeFacts, own []string) string {
 	if !f.Platform().Traits().ListsMembersOfThen {
 		// A node that was away while members were added or removed has a part of the list, or
 		// more than it. So has one that once founded a cluster of its own: its data tell.
@@ -231,7 +233,7 @@ func subtract(a, b []string) []string {
 // one. In another network the old one may as well be that of an interface that is only down: whoever is there knows.
 func RequireNewAddress(nodes []string) Rule {
 	return Rule{ID: "new-address", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
-		far := etcdops.Move{}
+		far := etcdconf.Move{}
 		var said []string
 		for _, n := range query.Nodes(f, nodes) {
 			m, moved := n.Moved()
@@ -261,7 +263,7 @@ func RequireOldAddressFree(nodes []string) Rule {
 	return Rule{ID: "old-address", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
 		for _, n := range query.Nodes(f, nodes) {
 			m, _ := n.Moved()
-			ours := slices.ContainsFunc(f.Nodes, func(o etcdops.NodeFacts) bool { return o.HasAddress(m.Old) })
+			ours := slices.ContainsFunc(f.Nodes, func(o nodeops.NodeFacts) bool { return o.HasAddress(m.Old) })
 			if n.OldAddressTaken && !ours {
 				return BlockOverridable(msg.M("guard.old-address.block", "node", n.Node, "old", m.Old))
 			}
@@ -277,11 +279,11 @@ func RequirePeerURLsFree(nodes []string) Rule {
 	return Rule{ID: "peer-url-free", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
 		moves, members := query.ListMoves(f, nodes), slices.Clone(f.Members)
 		for _, node := range query.OrderMovedNodes(moves) {
-			at := slices.IndexFunc(members, func(m etcdops.Member) bool { return m.Node == node })
+			at := slices.IndexFunc(members, func(m nodeops.Member) bool { return m.Node == node })
 			if at < 0 {
 				continue // RequireListed blocks.
 			}
-			members[at].PeerURLs = etcdops.Readdress(members[at].PeerURLs, moves)
+			members[at].PeerURLs = etcdconf.Readdress(members[at].PeerURLs, moves)
 			for i, other := range members {
 				for _, url := range other.PeerURLs {
 					if i != at && slices.Contains(members[at].PeerURLs, url) {
@@ -301,10 +303,10 @@ func RequireLearnerKept(nodes []string) Rule {
 		for _, node := range nodes {
 			m, _ := f.MemberOf(node)
 			for _, n := range f.Nodes {
-				v, ok := etcdops.ParseVersion(n.Endpoint.Version)
-				if m.Learner && ok && etcdops.DefectUpdatePromotes.In(v) {
+				v, ok := nodeops.ParseVersion(n.Endpoint.Version)
+				if m.Learner && ok && nodeops.DefectUpdatePromotes.In(v) {
 					return Block(msg.M("guard.learner-stays.block", f.WithEtcdctl("member", query.MemberLabel(m), "id", m.ID, "version", n.Endpoint.Version,
-						"repaired", etcdops.DefectUpdatePromotes.RepairedIn(v))...))
+						"repaired", nodeops.DefectUpdatePromotes.RepairedIn(v))...))
 				}
 			}
 		}

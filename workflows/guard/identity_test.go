@@ -6,6 +6,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/pemcert"
 	"github.com/novatui/novatui/test/testkit/guardtest"
 	"github.com/novatui/novatui/workflows/guard"
@@ -44,7 +45,7 @@ var identityRows = []testRow{
 			passes("boot ids unknown", "identity.pass", func(c *cluster) { c.node().Host.BootID, c.Nodes[0].Host.BootID = "", "" }),
 			passes("its twin is unreachable", "identity.pass", func(c *cluster) { c.node().Host.BootID, c.Nodes[0].Reachable = c.Nodes[0].Host.BootID, false }),
 			refuses("probe cut off", "identity.unseen", func(c *cluster) { c.node().Env.Path = "" }),
-			refuses("no manifest", "identity.no-manifest", func(c *cluster) { c.Config.Platform, c.node().Platform = "kubeadm", etcdops.PlatformNone }),
+			refuses("no manifest", "identity.no-manifest", func(c *cluster) { c.Config.Platform, c.node().Platform = "kubeadm", nodeops.PlatformNone }),
 			refuses("no env file", "identity.env", func(c *cluster) { c.node().Env.Exists = false }),
 			refuses("env file unreadable", "identity.env", func(c *cluster) { c.node().Env.Error = "denied" }),
 			passes("flags instead of an env file", "identity.pass", func(c *cluster) {
@@ -102,7 +103,7 @@ var identityRows = []testRow{
 		Cases: []testCase{
 			passes("a listed member with another token", "same-cluster.pass", func(c *cluster) {
 				c.set("INITIAL_CLUSTER_TOKEN", "other")
-				c.Members = []etcdops.Member{{ID: "1", Node: c.Nodes[0].Node}, {ID: "2", Node: c.node().Node}}
+				c.Members = []nodeops.Member{{ID: "1", Node: c.Nodes[0].Node}, {ID: "2", Node: c.node().Node}}
 			}),
 			passes("one cluster ID and other members", "same-cluster.pass", func(c *cluster) {
 				c.set("INITIAL_CLUSTER", "etcd9="+otherPeer)
@@ -144,10 +145,10 @@ func listOnlyItself(c *cluster) { c.set("INITIAL_CLUSTER", "etcd2=https://10.0.0
 // readdress gives the target's machine another address in the same network.
 func readdress(c *cluster) { c.node().Host.Addresses = addresses("10.0.0.12") }
 
-func addresses(ips ...string) []etcdops.AddressFacts {
-	list := make([]etcdops.AddressFacts, len(ips))
+func addresses(ips ...string) []nodeops.AddressFacts {
+	list := make([]nodeops.AddressFacts, len(ips))
 	for i, ip := range ips {
-		list[i] = etcdops.AddressFacts{IP: ip, Bits: 24, Device: "eth0"}
+		list[i] = nodeops.AddressFacts{IP: ip, Bits: 24, Device: "eth0"}
 	}
 	return list
 }
@@ -214,7 +215,7 @@ var addressRows = []testRow{
 		Cases: []testCase{
 			refuses("no CA key", "cert-names.block", func(c *cluster) { c.Nodes[0].Authorities = nil }),
 			refuses("no private key", "cert-names.block", func(c *cluster) { c.node().Certs[0].Key = "" }),
-			passes("only the API server's", "cert-names.pass", func(c *cluster) { c.node().Certs = []etcdops.CertFacts{{Use: "kube", SANs: []string{"10.0.0.2"}}} }),
+			passes("only the API server's", "cert-names.pass", func(c *cluster) { c.node().Certs = []nodeops.CertFacts{{Use: "kube", SANs: []string{"10.0.0.2"}}} }),
 		},
 	},
 }
@@ -240,13 +241,13 @@ func addKnownCAs(c *cluster) { c.setCAs(1) }
 // setCAs gives every node one CA file, with a byte in place of its certificate.
 func (c *cluster) setCAs(der byte) {
 	for i := range c.Nodes {
-		c.Nodes[i].Certs = []etcdops.CertFacts{{Use: "ca", Path: "/ca.pem", DER: [][]byte{{der}}, KeyIDs: []string{"id"}}}
+		c.Nodes[i].Certs = []nodeops.CertFacts{{Use: "ca", Path: "/ca.pem", DER: [][]byte{{der}}, KeyIDs: []string{"id"}}}
 	}
 }
 
 func (c *cluster) loseCA(nodes ...int) {
 	for _, i := range nodes {
-		c.Nodes[i].Certs = []etcdops.CertFacts{{Use: "ca", Path: "/ca.pem", Error: "missing", Defect: pemcert.CertMissing}}
+		c.Nodes[i].Certs = []nodeops.CertFacts{{Use: "ca", Path: "/ca.pem", Error: "missing", Defect: pemcert.CertMissing}}
 		c.Nodes[i].Endpoint.Healthy = false
 	}
 }
@@ -262,7 +263,7 @@ var certRows = []testRow{
 			refuses("one of two to renew", "certs-valid.renew-all", func(c *cluster) {
 				addDueCerts(c)
 				c.blameCert("cert-expired", target, etcdops.Certain)
-				c.verdict.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureRenew, Nodes: []string{"master-1", target}}
+				c.verdict.Recommended = etcdops.Recommendation{Procedure: nodeops.ProcedureRenew, Nodes: []string{"master-1", target}}
 			}),
 			refuses("expired and renewable", "certs-valid.renew", func(c *cluster) { addDueCerts(c); c.blameCert("cert-expired", target, etcdops.Certain) }),
 			passes("on another node", "certs-valid.pass", func(c *cluster) { c.blameCert("cert-bad", "master-1", etcdops.Certain) }),
@@ -292,7 +293,7 @@ var certRows = []testRow{
 		Func: "RequireAgreedCA", ID: "ca-agreed",
 		Setup: addKnownCAs,
 		Rule: func(*cluster) guard.Rule {
-			return guard.RequireAgreedCA(pki.CA{Node: "master-1", Cert: etcdops.CertFacts{Use: "ca", Path: "/ca.pem", DER: [][]byte{{1}}}})
+			return guard.RequireAgreedCA(pki.CA{Node: "master-1", Cert: nodeops.CertFacts{Use: "ca", Path: "/ca.pem", DER: [][]byte{{1}}}})
 		},
 		Cases: []testCase{
 			refuses("no node has it any more", "ca-agreed.block", func(c *cluster) { c.loseCA(0, 1, 2) }),

@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/workflows/query"
 )
@@ -57,7 +58,7 @@ func RequireNoEtcd(node string) Rule {
 
 // RequireOthersUp blocks or warns where a member is down, going by the release of helper. Older releases of etcd
 // take no new member as long as one is down, newer ones take it when the others are a quorum.
-func RequireOthersUp(node string, helper etcdops.NodeFacts, gone []string) Rule {
+func RequireOthersUp(node string, helper nodeops.NodeFacts, gone []string) Rule {
 	return Rule{ID: "others-up", Evaluate: func(f etcdops.Facts, v etcdops.Verdict) Result {
 		for _, m := range v.Members {
 			if m.Healthy || m.Member.Learner || m.Member.ID == "" || m.Node == node || isGone(gone, m.Node) {
@@ -75,7 +76,7 @@ func RequireOthersUp(node string, helper etcdops.NodeFacts, gone []string) Rule 
 
 // RequireOthersUpToRejoin blocks a rejoin that could not be completed. Older releases take no new member as long as
 // another one is down. The member would be removed and could not be added again.
-func RequireOthersUpToRejoin(node string, helper etcdops.NodeFacts) Rule {
+func RequireOthersUpToRejoin(node string, helper nodeops.NodeFacts) Rule {
 	return Rule{ID: "others-up", Evaluate: func(f etcdops.Facts, v etcdops.Verdict) Result {
 		for _, m := range v.Members {
 			if m.Healthy || m.Member.Learner || m.Member.ID == "" || m.Node == node || helper.Versions.AddsBesideDown() {
@@ -89,7 +90,7 @@ func RequireOthersUpToRejoin(node string, helper etcdops.NodeFacts) Rule {
 
 // RequireOwnAddress blocks where no URLs can be derived from those of like. Where etcd shall listen on the new
 // machine must be known.
-func RequireOwnAddress(planned etcdops.Facts, node string, like etcdops.NodeFacts) Rule {
+func RequireOwnAddress(planned etcdops.Facts, node string, like nodeops.NodeFacts) Rule {
 	return Rule{ID: "own-address", Evaluate: func(etcdops.Facts, etcdops.Verdict) Result {
 		if like.Node == "" {
 			return Pass(msg.M("guard.own-address.none")) // quorum-holds-remove speaks of it
@@ -140,7 +141,7 @@ func RequireSameArchitecture(node, like string) Rule {
 
 // RequireFreePorts looks at etcd's usual ports, which are those that the machine was asked about. The run looks at
 // the right ones before it changes the cluster.
-func RequireFreePorts(planned etcdops.Facts, node string, like etcdops.NodeFacts) Rule {
+func RequireFreePorts(planned etcdops.Facts, node string, like nodeops.NodeFacts) Rule {
 	return Rule{ID: "ports-free", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
 		n, _ := f.NodeByName(node)
 		if will, lack := planned.SetUpLike(query.Node(planned, node), like); lack.Zero() && like.Node != "" {

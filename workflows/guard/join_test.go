@@ -2,7 +2,8 @@ package guard_test
 
 import (
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/guard"
 )
@@ -34,8 +35,8 @@ var joinRows = []testRow{
 		Cases: []testCase{
 			refuses("one machine under two names", "identity.twice", func(c *cluster) { c.node().Host.BootID = c.Nodes[0].Host.BootID }),
 			refuses("etcd responds", "no-etcd.runs", func(c *cluster) { c.node().Endpoint.Answers = true }),
-			refuses("service is up", "no-etcd.runs", func(c *cluster) { c.node().Service.State = etcdops.ServiceRunning }),
-			refuses("process", "no-etcd.runs", func(c *cluster) { c.node().Running = []etcdops.ProcessFacts{{PID: 4711}} }),
+			refuses("service is up", "no-etcd.runs", func(c *cluster) { c.node().Service.State = nodeops.ServiceRunning }),
+			refuses("process", "no-etcd.runs", func(c *cluster) { c.node().Running = []nodeops.ProcessFacts{{PID: 4711}} }),
 			refuses("unreadable", "data-dir-sane.unread", func(c *cluster) { c.node().Data.Error = "denied" }),
 			refuses("data", "no-etcd.data", func(c *cluster) { c.node().Data.HasMember = true }),
 			refuses("foreign files", "data-dir-sane.foreign", func(c *cluster) { c.node().Data.Exists = true }),
@@ -79,7 +80,7 @@ var joinRows = []testRow{
 		Rule:  func(c *cluster) guard.Rule { return guard.RequireOwnAddress(c.Facts, target, c.Nodes[0]) },
 		Cases: []testCase{
 			refuses("URLs do not name the address", "join.address.unknown", func(c *cluster) { c.Nodes[0].Address = "192.0.2.1" }),
-			passes("no healthy member", "own-address.none", func(c *cluster) { c.Nodes[0] = etcdops.NodeFacts{} }),
+			passes("no healthy member", "own-address.none", func(c *cluster) { c.Nodes[0] = nodeops.NodeFacts{} }),
 		},
 	},
 	{
@@ -105,9 +106,11 @@ var joinRows = []testRow{
 		Setup: wipe,
 		Rule:  func(c *cluster) guard.Rule { return guard.RequireFreePorts(c.Facts, target, c.Nodes[0]) },
 		Cases: []testCase{
-			refuses("taken", "ports-free.block", func(c *cluster) { c.node().Ports = []etcdops.PortFact{{Port: 2380, Listening: true, Process: "nginx"}} }),
+			refuses("taken", "ports-free.block", func(c *cluster) {
+				c.node().Ports = []etcdconf.PortFact{{Port: 2380, Listening: true, Process: "nginx"}}
+			}),
 			passes("no healthy member", "ports-free.pass", func(c *cluster) {
-				c.node().Ports, c.Nodes[0] = []etcdops.PortFact{{Port: 2380, Listening: true}}, etcdops.NodeFacts{}
+				c.node().Ports, c.Nodes[0] = []etcdconf.PortFact{{Port: 2380, Listening: true}}, nodeops.NodeFacts{}
 			}),
 		},
 	},
@@ -168,7 +171,7 @@ var goneRows = []testRow{
 	},
 }
 
-func addSilentNode(c *cluster) *etcdops.NodeFacts {
-	c.Nodes = append(c.Nodes, etcdops.NodeFacts{Node: "master-4", ErrorKind: remote.FailureSilent})
+func addSilentNode(c *cluster) *nodeops.NodeFacts {
+	c.Nodes = append(c.Nodes, nodeops.NodeFacts{Node: "master-4", ErrorKind: remote.FailureSilent})
 	return &c.Nodes[3]
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/workflows/query"
 )
@@ -14,7 +15,7 @@ func RequireMemberDown(nodes []string) Rule {
 	return Rule{ID: "member-down", Evaluate: func(_ etcdops.Facts, v etcdops.Verdict) Result {
 		for _, node := range nodes {
 			m, ok := v.MemberOn(node)
-			if ok && (m.Healthy || m.State == etcdops.StateNoQuorum) {
+			if ok && (m.Healthy || m.State == nodeops.StateNoQuorum) {
 				return Block(msg.M("guard.member-down.up", "member", m.Member.Name, "node", node, "state", describeState(m.State)))
 			}
 		}
@@ -27,7 +28,7 @@ func RequireUnhealthy(node string) Rule {
 	return Rule{ID: "remove-healthy", Evaluate: func(_ etcdops.Facts, v etcdops.Verdict) Result {
 		m, ok := v.MemberOn(node)
 		switch {
-		case !ok, m.State == etcdops.StateNoEtcd:
+		case !ok, m.State == nodeops.StateNoEtcd:
 			return Pass(msg.M("guard.remove-healthy.none", "node", node))
 		case m.Healthy:
 			return Block(msg.M("guard.remove-healthy.block", "member", m.Member.Name, "node", node))
@@ -110,7 +111,7 @@ func RequireNoPendingMember(node string) Rule {
 func RequireNoOtherPendingMember(nodes []string) Rule {
 	return Rule{ID: "one-at-a-time", Evaluate: func(f etcdops.Facts, v etcdops.Verdict) Result {
 		left := f
-		left.Members = slices.DeleteFunc(slices.Clone(f.Members), func(m etcdops.Member) bool {
+		left.Members = slices.DeleteFunc(slices.Clone(f.Members), func(m nodeops.Member) bool {
 			return slices.ContainsFunc(nodes, func(node string) bool {
 				lost, listed := query.FindMember(f, node)
 				return listed && lost.ID == m.ID
@@ -182,4 +183,4 @@ func RequireAllHealthy() Rule {
 }
 
 // describeState is a member state as a word in the reader's language.
-func describeState(s etcdops.MemberState) msg.Msg { return msg.M("state." + string(s)) }
+func describeState(s nodeops.MemberState) msg.Msg { return msg.M("state." + string(s)) }

@@ -2,6 +2,7 @@ package guard_test
 
 import (
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/guard"
 )
 
@@ -12,7 +13,7 @@ var membershipRows = []testRow{
 		Rule:  func(*cluster) guard.Rule { return guard.RequireMemberDown(targets) },
 		Cases: []testCase{
 			refuses("healthy", "member-down.up", func(c *cluster) { c.member().Healthy = true }),
-			refuses("waits for quorum", "member-down.up", func(c *cluster) { c.member().State = etcdops.StateNoQuorum }),
+			refuses("waits for quorum", "member-down.up", func(c *cluster) { c.member().State = nodeops.StateNoQuorum }),
 		},
 	},
 	{
@@ -23,7 +24,7 @@ var membershipRows = []testRow{
 			refuses("healthy", "remove-healthy.block", func(c *cluster) { c.member().Healthy = true }),
 			passes("another member is down too", "remove-healthy.pass", func(c *cluster) { c.stop(0) }),
 			passes("no member", "remove-healthy.none", func(c *cluster) { c.member().Node = "" }),
-			passes("no etcd", "remove-healthy.none", func(c *cluster) { c.member().State = etcdops.StateNoEtcd }),
+			passes("no etcd", "remove-healthy.none", func(c *cluster) { c.member().State = nodeops.StateNoEtcd }),
 		},
 	},
 	{
@@ -167,8 +168,8 @@ var restartRows = []testRow{
 		Func: "RequireConsistent", ID: "data-differ",
 		Rule: func(*cluster) guard.Rule { return guard.RequireConsistent(targets) },
 		Cases: []testCase{
-			refuses("inconsistent", "data-differ.block", func(c *cluster) { c.member().State = etcdops.StateInconsistent }),
-			passes("another member is", "data-differ.pass", func(c *cluster) { c.verdict.Members[0].State = etcdops.StateInconsistent }),
+			refuses("inconsistent", "data-differ.block", func(c *cluster) { c.member().State = nodeops.StateInconsistent }),
+			passes("another member is", "data-differ.pass", func(c *cluster) { c.verdict.Members[0].State = nodeops.StateInconsistent }),
 		},
 	},
 	{

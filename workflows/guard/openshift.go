@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/query"
 )
 
@@ -18,7 +19,7 @@ func RequireOperators() Rule {
 			return Block(msg.M("openshift.unseen"))
 		case len(f.OutOfSpace()) > 0:
 			return Block(msg.M("guard.operators-listen.quota"))
-		case !slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Endpoint.Healthy && n.Readyz.OK && n.OpenShift.HasOC }):
+		case !slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Endpoint.Healthy && n.Readyz.OK && n.OpenShift.HasOC }):
 			return Block(msg.M("guard.operators-listen.block"))
 		}
 		return Pass(msg.M("guard.operators-listen.pass"))
@@ -87,10 +88,10 @@ func RequireBackupSource(node string, forced bool) Rule {
 		switch n, _ := f.NodeByName(node); {
 		case !n.Reachable || !n.Endpoint.Answers:
 			return Block(msg.M("guard.backup-source.none"))
-		case !n.OpenShift.Has(etcdops.BackupScript):
-			return Block(msg.M("guard.lacks", "node", node, "program", etcdops.BackupScript))
+		case !n.OpenShift.Has(nodeops.BackupScript):
+			return Block(msg.M("guard.lacks", "node", node, "program", nodeops.BackupScript))
 		case n.OpenShift.NoPodman:
-			return Block(msg.M("guard.no-podman", "node", node, "script", etcdops.BackupScript))
+			return Block(msg.M("guard.no-podman", "node", node, "script", nodeops.BackupScript))
 		case forced:
 			return Warn(msg.M("guard.backup-source.forced", "node", node))
 		}
@@ -112,7 +113,7 @@ func RequireOwnManifest(nodes []string) Rule {
 // RequireBackupPair checks the archive beside a snapshot. A backup is two files of one time. Without the archive it
 // is overridable, because the vendor tells people to keep that elsewhere, and every master can restore the snapshot
 // alone.
-func RequireBackupPair(s etcdops.Snapshot) Rule {
+func RequireBackupPair(s nodeops.Snapshot) Rule {
 	return Rule{ID: "one-pair", Evaluate: func(etcdops.Facts, etcdops.Verdict) Result {
 		switch p := s.Pair; {
 		case len(p.Snapshots) > 1:
@@ -130,7 +131,7 @@ func RequireBackupPair(s etcdops.Snapshot) Rule {
 
 // RequireSameRelease blocks where a node runs an image that the backup lacks. The vendor supports a restore only
 // within one z-stream. Overridable, because his support goes back to a backup after an upgrade that has failed.
-func RequireSameRelease(p etcdops.Pair) Rule {
+func RequireSameRelease(p nodeops.Pair) Rule {
 	return Rule{ID: "same-release", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
 		seen := false
 		for _, n := range f.Nodes {
@@ -149,7 +150,7 @@ func RequireSameRelease(p etcdops.Pair) Rule {
 // RequireBackupKey blocks where an API server has dropped the backup's key. Keys change weekly, and API servers keep
 // the last two. No phrase helps: an API server that can read no Secret does not become ready, and without one no
 // operator brings the old key back.
-func RequireBackupKey(p etcdops.Pair, replacesPlane bool) Rule {
+func RequireBackupKey(p nodeops.Pair, replacesPlane bool) Rule {
 	return Rule{ID: "encryption-keys", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
 		switch node := query.FindNodeWithoutKey(f, p); {
 		case p.Key == "":

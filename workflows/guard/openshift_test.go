@@ -2,6 +2,7 @@ package guard_test
 
 import (
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/guard"
 )
 
@@ -12,7 +13,7 @@ func useOpenShift(c *cluster) {
 	addSnapshot(c)
 	*c.operators() = etcdops.OperatorFacts{Seen: true, Encryption: etcdops.Encryption{Cipher: "aescbc"}}
 	c.node().Readyz.OK = true
-	c.node().OpenShift = etcdops.OpenShiftFacts{Scripts: []string{etcdops.BackupScript}, HasOC: true, Images: []string{"etcd@1"}}
+	c.node().OpenShift = nodeops.OpenShiftFacts{Scripts: []string{nodeops.BackupScript}, HasOC: true, Images: []string{"etcd@1"}}
 	for i := range c.Nodes {
 		c.Nodes[i].KeyNames = []string{"3", "2"}
 	}
@@ -65,7 +66,7 @@ var openShiftRows = []testRow{
 			refuses("degraded", "encryption-differs.ill", stopTarget),
 			refuses("unseen", "encryption.unseen", func(c *cluster) { c.operators().Encryption.Cipher = "" }),
 			refuses("already encrypted", "encryption-differs.same", setOption),
-			refuses("already plain", "encryption-differs.same", func(c *cluster) { c.operators().Encryption.Cipher = etcdops.NoCipher }),
+			refuses("already plain", "encryption-differs.same", func(c *cluster) { c.operators().Encryption.Cipher = nodeops.NoCipher }),
 		},
 	},
 	{

@@ -6,6 +6,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/query"
 )
@@ -24,7 +25,7 @@ func RequireNoOutsideCause(nodes []string, mended ...string) Rule {
 // withoutOwnStops returns a verdict without the stops of novatui's own runs, which the next run takes over. They stay
 // while the run that has made them can be resumed, and is the recommended fix.
 func withoutOwnStops(f etcdops.Facts, v etcdops.Verdict) etcdops.Verdict {
-	if v.Recommended.Why.ID == "diagnosis.rec.resume" && !slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return !n.Reachable }) {
+	if v.Recommended.Why.ID == "diagnosis.rec.resume" && !slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return !n.Reachable }) {
 		return v
 	}
 	v.Causes = slices.DeleteFunc(slices.Clone(v.Causes), func(c etcdops.Cause) bool {
@@ -109,7 +110,7 @@ func RequireSameHistory(nodes []string) Rule {
 func RequireConsistent(nodes []string) Rule {
 	return Rule{ID: "data-differ", Evaluate: func(f etcdops.Facts, v etcdops.Verdict) Result {
 		for _, node := range nodes {
-			if m, _ := v.MemberOn(node); m.State == etcdops.StateInconsistent {
+			if m, _ := v.MemberOn(node); m.State == nodeops.StateInconsistent {
 				return Block(msg.M("guard.data-differ.block", "member", m.Member.Name, "rejoin", canRejoin(f, v, node)))
 			}
 		}
@@ -147,7 +148,7 @@ func CheckQuorumAfterRestart(nodes []string) Rule {
 		}
 		sound := 0
 		for _, m := range v.Members {
-			up := m.Healthy || m.State == etcdops.StateNoQuorum
+			up := m.Healthy || m.State == nodeops.StateNoQuorum
 			down := slices.Contains(nodes, m.Node) && (m.Sound || !m.SoundKnown)
 			if !m.Member.Learner && (up || down) {
 				sound++

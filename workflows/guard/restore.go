@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/query"
@@ -45,8 +46,8 @@ func RequireQuorumLost(planned etcdops.Facts, replaceable, practice bool) Rule {
 
 // describeLostQuorum mentions the API servers only if some were queried, and none has refused the query.
 func describeLostQuorum(f etcdops.Facts) msg.Msg {
-	wasQueried := func(n etcdops.NodeFacts) bool { return n.APIServer != "" && n.Readyz.Asked }
-	hasRefused := func(n etcdops.NodeFacts) bool { return n.Readyz.Mute }
+	wasQueried := func(n nodeops.NodeFacts) bool { return n.APIServer != "" && n.Readyz.Asked }
+	hasRefused := func(n nodeops.NodeFacts) bool { return n.Readyz.Mute }
 	if slices.ContainsFunc(f.Nodes, wasQueried) && !slices.ContainsFunc(f.Nodes, hasRefused) {
 		return msg.M("guard.restore-while-quorum.pass")
 	}
@@ -122,7 +123,7 @@ func requireSurvivor(node string, runs bool) Rule {
 		}
 		n, _ := f.NodeByName(node)
 		switch {
-		case node == "" && !slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Reachable }):
+		case node == "" && !slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Reachable }):
 			return Block(msg.M("guard.survivor.unseen"))
 		case node == "":
 			// A restore would be refused for it, so it is no way out to suggest.
@@ -175,11 +176,11 @@ func RequireNewestLog(source string) Rule {
 }
 
 // canCompareLogs reports whether the logs of two nodes tell whose data are newer.
-func canCompareLogs(a, b etcdops.NodeFacts) bool {
+func canCompareLogs(a, b nodeops.NodeFacts) bool {
 	return a.Log.Known() && b.Log.Known() && a.Log.ClusterID == b.Log.ClusterID
 }
 
-func describeLogs(nodes ...etcdops.NodeFacts) string {
+func describeLogs(nodes ...nodeops.NodeFacts) string {
 	var ends []string
 	for _, n := range nodes {
 		if n.Log.Known() {
@@ -237,7 +238,7 @@ func RequireGone(host string) Rule {
 // addRetirementAdvice adds to the refusal of a machine that works how it leaves the cluster all the same: it may
 // have joined by mistake, or be due for replacement. It is switched off first, so the others must have quorum
 // without it. Where there is none at all, nobody is told to switch off what is left.
-func addRetirementAdvice(v etcdops.Verdict, m etcdops.Member, refusal msg.Msg) msg.Msg {
+func addRetirementAdvice(v etcdops.Verdict, m nodeops.Member, refusal msg.Msg) msg.Msg {
 	if !v.Quorum.Holds {
 		return refusal
 	}
@@ -257,7 +258,7 @@ func addRetirementAdvice(v etcdops.Verdict, m etcdops.Member, refusal msg.Msg) m
 // that are gone RequireGone asks.
 func RequireOldMajorityDead(gone []string) Rule {
 	return Rule{ID: "old-majority-dead", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
-		nodes := slices.DeleteFunc(slices.Clone(f.Nodes), func(n etcdops.NodeFacts) bool { return slices.Contains(gone, n.Node) })
+		nodes := slices.DeleteFunc(slices.Clone(f.Nodes), func(n nodeops.NodeFacts) bool { return slices.Contains(gone, n.Node) })
 		for _, n := range nodes {
 			if !n.Reachable && !n.Silent() {
 				return Block(msg.M("guard.old-majority-dead.alive", "node", n.Node, "why", n.WhyNot()))

@@ -8,13 +8,14 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/query"
 )
 
 // RequireTrustedSnapshot blocks on a file that others than root could have written. Whoever can write the file that
 // a cluster is restored from owns the cluster. Its checksum proves nothing, because he can make that as well.
 // Overridable and no block for good: a snapshot that an engineer has just copied to /tmp looks the same.
-func RequireTrustedSnapshot(snapshots []etcdops.Snapshot) Rule {
+func RequireTrustedSnapshot(snapshots []nodeops.Snapshot) Rule {
 	return Rule{ID: "snapshot-trusted", Evaluate: func(etcdops.Facts, etcdops.Verdict) Result {
 		for _, s := range snapshots {
 			if s.Doubt.Reason != "" {
@@ -31,7 +32,7 @@ func RequireTrustedSnapshot(snapshots []etcdops.Snapshot) Rule {
 
 // RequireIntactSnapshot blocks on a damaged or empty snapshot. Hash present and right (computed by us: snapshot
 // status does not check it), readable, revision and keys above zero.
-func RequireIntactSnapshot(snapshots []etcdops.Snapshot, copies etcdops.CopiesFacts) Rule {
+func RequireIntactSnapshot(snapshots []nodeops.Snapshot, copies etcdops.CopiesFacts) Rule {
 	return Rule{ID: "snapshot-sound", Evaluate: func(etcdops.Facts, etcdops.Verdict) Result {
 		for _, s := range snapshots {
 			at := []any{"node", s.Node, "path", s.Path}
@@ -42,15 +43,15 @@ func RequireIntactSnapshot(snapshots []etcdops.Snapshot, copies etcdops.CopiesFa
 				return Block(s.Why).WithFact("%s", s.Error)
 			case s.Error != "":
 				return Block(msg.M("guard.snapshot-sound.unreadable", at...)).WithFact("%s", s.Error)
-			case s.Hash == etcdops.HashBad:
+			case s.Hash == nodeops.HashBad:
 				return Block(msg.M("guard.snapshot-sound.hash", at...))
 			case s.Revision <= 0 || s.TotalKeys <= 0:
 				return Block(msg.M("guard.snapshot-sound.empty", at...)).WithFact("revision %d, %d keys", s.Revision, s.TotalKeys)
 			case listed.Empty:
 				return BlockOverridable(msg.M("guard.snapshot-sound.no-objects", at...))
-			case failed && (s.Hash != etcdops.HashMissing || s.CopiedDB):
+			case failed && (s.Hash != nodeops.HashMissing || s.CopiedDB):
 				return BlockOverridable(msg.M("guard.snapshot-sound.failed", append(at, "run", earlier.Run)...))
-			case s.Hash == etcdops.HashMissing:
+			case s.Hash == nodeops.HashMissing:
 				// A truncated snapshot has lost its hash too: only a file whose
 				// size says that it never had one may be overridden.
 				if !s.CopiedDB {
@@ -68,7 +69,7 @@ func RequireIntactSnapshot(snapshots []etcdops.Snapshot, copies etcdops.CopiesFa
 
 // RequireSameSnapshot blocks on snapshots with different content. Every node gets the same file. Different files
 // give members that all look healthy and hold different data (measured; kubernetes#89595).
-func RequireSameSnapshot(snapshots []etcdops.Snapshot) Rule {
+func RequireSameSnapshot(snapshots []nodeops.Snapshot) Rule {
 	return Rule{ID: "snapshot-same", Evaluate: func(etcdops.Facts, etcdops.Verdict) Result {
 		for _, s := range snapshots {
 			if first := snapshots[0]; s.ContentSHA256 != first.ContentSHA256 {
@@ -83,7 +84,7 @@ func RequireSameSnapshot(snapshots []etcdops.Snapshot) Rule {
 // RequireCompatibleSnapshot blocks on a snapshot of another version. The versions that the vendor's file name tells
 // are one for all snapshots on the nodes (the vendor binds a restore to the same patch version of the platform), and
 // the etcd that wrote it is not newer than the binaries. ignoreName is for data whose platform is known otherwise.
-func RequireCompatibleSnapshot(snapshots []etcdops.Snapshot, ignoreName bool) Rule {
+func RequireCompatibleSnapshot(snapshots []nodeops.Snapshot, ignoreName bool) Rule {
 	return Rule{ID: "snapshot-fits", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
 		for _, s := range snapshots {
 			for _, n := range f.Nodes {
@@ -91,7 +92,7 @@ func RequireCompatibleSnapshot(snapshots []etcdops.Snapshot, ignoreName bool) Ru
 					return BlockOverridable(msg.M("guard.snapshot-fits.newer", "node", n.Node, "snapshot", s.Version, "etcd", n.Versions.Etcd))
 				}
 			}
-			named, ok := etcdops.ParseSnapshotName(path.Base(s.Path))
+			named, ok := nodeops.ParseSnapshotName(path.Base(s.Path))
 			if s.Own || ignoreName {
 				continue // it is this cluster's, as of now; or same-release compares
 			}
@@ -112,7 +113,7 @@ func RequireCompatibleSnapshot(snapshots []etcdops.Snapshot, ignoreName bool) Ru
 // can be known. A snapshot holds the members of the cluster that it was taken from; restored into another one it
 // serves that one's API the wrong objects. Of a cluster that moved to other machines no address is left, therefore
 // overridable and no block for good.
-func RequireOwnSnapshot(snapshots []etcdops.Snapshot) Rule {
+func RequireOwnSnapshot(snapshots []nodeops.Snapshot) Rule {
 	return Rule{ID: "snapshot-ours", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) Result {
 		ours := map[string]bool{}
 		add := func(urls ...string) {
@@ -151,19 +152,19 @@ func RequireOwnSnapshot(snapshots []etcdops.Snapshot) Rule {
 // canRunData reports whether etcd of release etcd starts on data of storage version stored; true where either is
 // unknown.
 func canRunData(etcd, stored string) bool {
-	e, ok := etcdops.ParseVersion(etcd)
-	s, ok2 := etcdops.ParseVersion(stored)
-	return !ok || !ok2 || etcdops.RunsDataOf(e, s)
+	e, ok := nodeops.ParseVersion(etcd)
+	s, ok2 := nodeops.ParseVersion(stored)
+	return !ok || !ok2 || nodeops.RunsDataOf(e, s)
 }
 
 // findNewestSnapshots gives the newest vendor-named snapshot of each node: the best that the nodes tell of the
 // platform's present version.
-func findNewestSnapshots(f etcdops.Facts) []etcdops.Snapshot {
-	var newest []etcdops.Snapshot
+func findNewestSnapshots(f etcdops.Facts) []nodeops.Snapshot {
+	var newest []nodeops.Snapshot
 	for _, n := range f.Nodes {
-		named := slices.DeleteFunc(slices.Clone(n.Snapshots), func(s etcdops.Snapshot) bool { return s.NovaVersion == "" || !s.Trusted() })
+		named := slices.DeleteFunc(slices.Clone(n.Snapshots), func(s nodeops.Snapshot) bool { return s.NovaVersion == "" || !s.Trusted() })
 		if len(named) > 0 {
-			newest = append(newest, slices.MaxFunc(named, func(a, b etcdops.Snapshot) int { return a.TakenAt.Compare(b.TakenAt) }))
+			newest = append(newest, slices.MaxFunc(named, func(a, b nodeops.Snapshot) int { return a.TakenAt.Compare(b.TakenAt) }))
 		}
 	}
 	return newest

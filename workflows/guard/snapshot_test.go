@@ -5,30 +5,31 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/encryption"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/guard"
 )
 
 const snapshotPath = "/backup/etcd_snapshot_nova-v7.1.0_k8s-v1.31.4_2026-11-03_120000.db"
 
-func (c *cluster) snapshot() *etcdops.Snapshot { return &c.snapshots[0] }
+func (c *cluster) snapshot() *nodeops.Snapshot { return &c.snapshots[0] }
 
 func addSnapshot(c *cluster) {
-	c.snapshots = append(c.snapshots, etcdops.Snapshot{
-		Node: target, Path: snapshotPath, ContentSHA256: "aa", Hash: etcdops.HashOK, Revision: 900, TotalKeys: 800, Version: "3.7.0",
+	c.snapshots = append(c.snapshots, nodeops.Snapshot{
+		Node: target, Path: snapshotPath, ContentSHA256: "aa", Hash: nodeops.HashOK, Revision: 900, TotalKeys: 800, Version: "3.7.0",
 		PeerURLs: []string{"https://10.0.0.2:2380"},
-		Pair:     etcdops.Pair{Archive: "/backup/static.tar.gz", SHA256: "cc", Whole: true, Images: []string{"etcd@1"}, Key: "2"},
+		Pair:     nodeops.Pair{Archive: "/backup/static.tar.gz", SHA256: "cc", Whole: true, Images: []string{"etcd@1"}, Key: "2"},
 	})
 }
 
-func useDatabase(c *cluster) { c.snapshot().Hash, c.snapshot().CopiedDB = etcdops.HashMissing, true }
+func useDatabase(c *cluster) { c.snapshot().Hash, c.snapshot().CopiedDB = nodeops.HashMissing, true }
 
 func failEarlier(c *cluster) {
 	c.Copies.Failed = []etcdops.FailedSource{{Run: "run-1", Node: target, Path: snapshotPath}}
 }
 
-func (c *cluster) listFile(nova, kubernetes string) *etcdops.Snapshot {
+func (c *cluster) listFile(nova, kubernetes string) *nodeops.Snapshot {
 	n := c.node()
-	n.Snapshots = append(n.Snapshots, etcdops.Snapshot{Path: "/backup/newest.db", NovaVersion: nova, KubernetesVersion: kubernetes})
+	n.Snapshots = append(n.Snapshots, nodeops.Snapshot{Path: "/backup/newest.db", NovaVersion: nova, KubernetesVersion: kubernetes})
 	return &n.Snapshots[len(n.Snapshots)-1]
 }
 
@@ -49,7 +50,7 @@ var snapshotRows = []testRow{
 		Rule:  func(c *cluster) guard.Rule { return guard.RequireTrustedSnapshot(c.snapshots) },
 		Cases: []testCase{
 			asks("another owner", "snapshot-trusted.block", func(c *cluster) {
-				c.snapshot().Doubt = etcdops.SnapshotDoubt{Reason: "owner", Path: snapshotPath, Who: "guest"}
+				c.snapshot().Doubt = nodeops.SnapshotDoubt{Reason: "owner", Path: snapshotPath, Who: "guest"}
 			}),
 		},
 	},
@@ -60,7 +61,7 @@ var snapshotRows = []testRow{
 		Cases: []testCase{
 			refuses("refused by the inspection", "tool.none-restores", func(c *cluster) { c.snapshot().Why = msg.M("tool.none-restores") }),
 			refuses("unreadable", "snapshot-sound.unreadable", func(c *cluster) { c.snapshot().Error = "invalid database" }),
-			refuses("wrong checksum", "snapshot-sound.hash", func(c *cluster) { c.snapshot().Hash = etcdops.HashBad }),
+			refuses("wrong checksum", "snapshot-sound.hash", func(c *cluster) { c.snapshot().Hash = nodeops.HashBad }),
 			refuses("no revision", "snapshot-sound.empty", func(c *cluster) { c.snapshot().Revision = 0 }),
 			refuses("no keys", "snapshot-sound.empty", func(c *cluster) { c.snapshot().TotalKeys = 0 }),
 			asks("no objects", "snapshot-sound.no-objects", func(c *cluster) {
@@ -68,8 +69,8 @@ var snapshotRows = []testRow{
 			}),
 			asks("failed before", "snapshot-sound.failed", failEarlier),
 			asks("database that failed before", "snapshot-sound.failed", func(c *cluster) { failEarlier(c); useDatabase(c) }),
-			refuses("truncated", "snapshot-sound.truncated", func(c *cluster) { c.snapshot().Hash = etcdops.HashMissing }),
-			refuses("truncated, and failed before", "snapshot-sound.truncated", func(c *cluster) { failEarlier(c); c.snapshot().Hash = etcdops.HashMissing }),
+			refuses("truncated", "snapshot-sound.truncated", func(c *cluster) { c.snapshot().Hash = nodeops.HashMissing }),
+			refuses("truncated, and failed before", "snapshot-sound.truncated", func(c *cluster) { failEarlier(c); c.snapshot().Hash = nodeops.HashMissing }),
 			asks("copied database", "snapshot-sound.nohash", useDatabase),
 			warns("a member's own database", "snapshot-sound.own", func(c *cluster) { useDatabase(c); c.snapshot().Own = true }),
 		},
@@ -126,7 +127,7 @@ var snapshotRows = []testRow{
 			}),
 			asks("no configuration", "encryption-keys.unset", func(c *cluster) { encrypt(c); c.node().KeyFile, c.node().KeyNames = "", nil }),
 			warns("configuration unreadable", "encryption-keys.unread", func(c *cluster) { encrypt(c); c.node().KeyNames = nil }),
-			warns("arguments unread", "encryption-keys.unread", func(c *cluster) { encrypt(c); c.Nodes[0].APIServer = etcdops.APIServerPod }),
+			warns("arguments unread", "encryption-keys.unread", func(c *cluster) { encrypt(c); c.Nodes[0].APIServer = nodeops.APIServerPod }),
 			warns("an API server that only responds", "encryption-keys.unread", func(c *cluster) { encrypt(c); c.Nodes[0].Readyz.Asked = true }),
 			warns("data unread", "encryption-keys.warn", func(c *cluster) { c.Copies.List = nil }),
 			warns("data damaged", "encryption-keys.warn", func(c *cluster) { c.Copies.List[0].Condition = etcddb.Damaged }),
@@ -156,7 +157,7 @@ func (c *cluster) putAhead(node string) {
 func stopWithEqualLogs(c *cluster) {
 	c.stop(0, 1, 2)
 	for i := range c.Nodes {
-		c.Nodes[i].Log = etcdops.LogFacts{ClusterID: "c1", Term: 5, Index: 5000}
+		c.Nodes[i].Log = nodeops.LogFacts{ClusterID: "c1", Term: 5, Index: 5000}
 	}
 }
 
@@ -186,14 +187,14 @@ var restoreRows = []testRow{
 			asks("an API server is ready", "restore-while-quorum.api", func(c *cluster) { c.node().Readyz.OK = true }),
 			asks("a majority cannot be queried", "restore-while-quorum.peer-only", func(c *cluster) {
 				c.Nodes[0].Endpoint.PeerOnly, c.Nodes[1].Endpoint.PeerOnly = true, true
-				c.Nodes[0].Service.State, c.Nodes[1].Service.State = etcdops.ServiceRunning, etcdops.ServiceRunning
+				c.Nodes[0].Service.State, c.Nodes[1].Service.State = nodeops.ServiceRunning, nodeops.ServiceRunning
 			}),
 			passes("that majority has been stopped", "restore-while-quorum.pass-etcd", func(c *cluster) {
 				c.Nodes[0].Endpoint.PeerOnly, c.Nodes[1].Endpoint.PeerOnly = true, true
-				c.Nodes[0].Service.State, c.Nodes[1].Service.State = etcdops.ServiceStopped, etcdops.ServiceStopped
+				c.Nodes[0].Service.State, c.Nodes[1].Service.State = nodeops.ServiceStopped, nodeops.ServiceStopped
 			}),
 			passes("a minority cannot be queried", "restore-while-quorum.pass-etcd", func(c *cluster) {
-				c.node().Endpoint.PeerOnly, c.node().Service.State = true, etcdops.ServiceRunning
+				c.node().Endpoint.PeerOnly, c.node().Service.State = true, nodeops.ServiceRunning
 			}),
 			passes("replaceable", "restore-while-quorum.not-theirs", func(c *cluster) { c.verdict.Quorum.Holds, c.option = true, true }),
 		},
@@ -237,7 +238,7 @@ var restoreRows = []testRow{
 			refuses("WAL of a running member", "salvage.wal-unsure", func(c *cluster) {
 				c.listData(etcddb.Whole).Applied = 5001
 				for i := range c.Nodes {
-					c.Nodes[i].Running = []etcdops.ProcessFacts{{PID: 7}}
+					c.Nodes[i].Running = []nodeops.ProcessFacts{{PID: 7}}
 				}
 			}),
 			refuses("a learner's data", "salvage.learner", func(c *cluster) {

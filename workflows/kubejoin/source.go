@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/action"
 	"github.com/novatui/novatui/etcdops/controlplane/invariant"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 const (
@@ -24,11 +25,11 @@ const (
 
 // Source is a healthy peer, as the pattern for a node that joins.
 type Source struct {
-	Peer        etcdops.NodeFacts
+	Peer        nodeops.NodeFacts
 	Plane       controlplane.Node
 	Translation controlplane.Translation
 	// Joined are the node's facts once it has its files, with etcd's manifest held.
-	Joined etcdops.NodeFacts
+	Joined nodeops.NodeFacts
 	// Owner is the metadata of the member's WAL if the member keeps its data, and empty if it is replaced.
 	Owner string
 }
@@ -80,7 +81,7 @@ func (s Source) explainUnfit() msg.Msg {
 }
 
 // foresee fills in what depends on the joining node, and returns what is unknown of it.
-func (s *Source) foresee(f etcdops.Facts, own etcdops.NodeFacts) msg.Msg {
+func (s *Source) foresee(f etcdops.Facts, own nodeops.NodeFacts) msg.Msg {
 	joined, lack := f.SetUpLike(own, s.Peer)
 	if !lack.Zero() {
 		return lack
@@ -90,8 +91,8 @@ func (s *Source) foresee(f etcdops.Facts, own etcdops.NodeFacts) msg.Msg {
 	if !s.Translation.IsValid() || api.Value("advertise-address") != s.Translation.From.Address || !own.HasAddress(s.Translation.To.Address) {
 		return msg.M("kubejoin.lack.address", "node", own.Node, "peer", s.Peer.Node)
 	}
-	joined.Platform, joined.Versions = etcdops.PlatformKubeadm, etcdops.ToolVersions{Etcd: s.Peer.Endpoint.Version}
-	joined.Service = etcdops.ServiceFacts{State: etcdops.ServiceStopped, Held: true, HeldByUs: true, SinceSeconds: -1}
+	joined.Platform, joined.Versions = nodeops.PlatformKubeadm, nodeops.ToolVersions{Etcd: s.Peer.Endpoint.Version}
+	joined.Service = nodeops.ServiceFacts{State: nodeops.ServiceStopped, Held: true, HeldByUs: true, SinceSeconds: -1}
 	// Without a manifest only kubeadm's usual directory has been probed.
 	if own.Data.Path == joined.Data.Path && own.Data.Exists {
 		joined.Data, joined.WAL = own.Data, own.WAL
@@ -104,7 +105,7 @@ func (s *Source) foresee(f etcdops.Facts, own etcdops.NodeFacts) msg.Msg {
 }
 
 // identify returns a node's identity. kubeadm names a member after its Node.
-func identify(n etcdops.NodeFacts) controlplane.Identity {
+func identify(n nodeops.NodeFacts) controlplane.Identity {
 	return controlplane.Identity{Address: strings.Join(etcdops.HostsOf(n.Env.PeerURLs()), ","), Name: n.Env.Name()}
 }
 
@@ -199,10 +200,10 @@ func (s Source) ListFiles() []string {
 }
 
 // FormatInitialCluster returns the members with the joining one, until its addition gives the final list.
-func (s Source) FormatInitialCluster(members []etcdops.Member) string {
+func (s Source) FormatInitialCluster(members []nodeops.Member) string {
 	var entries []string
-	joining := etcdops.Member{Name: s.Translation.To.Name, PeerURLs: s.Joined.Env.PeerURLs()}
-	others := slices.DeleteFunc(slices.Clone(members), func(m etcdops.Member) bool { return m.Node == s.Joined.Node || !controlplane.IsPlainHost(m.Name) })
+	joining := nodeops.Member{Name: s.Translation.To.Name, PeerURLs: s.Joined.Env.PeerURLs()}
+	others := slices.DeleteFunc(slices.Clone(members), func(m nodeops.Member) bool { return m.Node == s.Joined.Node || !controlplane.IsPlainHost(m.Name) })
 	for _, m := range append(others, joining) {
 		for _, url := range m.PeerURLs {
 			if plainURL.MatchString(url) {

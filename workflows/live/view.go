@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -23,11 +24,11 @@ const WatchInterval = 50 * time.Millisecond
 type Source interface {
 	Collect(ctx context.Context, prev etcdops.Facts, nodes []string) (etcdops.Facts, error)
 	Status(ctx context.Context, prev etcdops.Facts) (etcdops.Facts, error)
-	Readyz(ctx context.Context, node string) etcdops.ReadyzFacts
+	Readyz(ctx context.Context, node string) nodeops.ReadyzFacts
 	CountKeys(ctx context.Context, node string, revision int64) (int64, error)
 	Kubernetes(ctx context.Context, node string, revision int64) (etcdops.KubernetesFacts, error)
-	Inspect(ctx context.Context, f etcdops.Facts, node, path string, known []etcdops.Snapshot) (etcdops.Snapshot, error)
-	OwnProgram() etcdops.OwnProgram
+	Inspect(ctx context.Context, f etcdops.Facts, node, path string, known []nodeops.Snapshot) (nodeops.Snapshot, error)
+	OwnProgram() nodeops.OwnProgram
 }
 
 // View holds the newest facts about a cluster. Steps that run side by side may share it.

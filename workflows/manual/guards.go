@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/guard"
 )
 
@@ -36,7 +37,7 @@ func newRule(id, report string, evaluate func() guard.Result) guard.Rule {
 // ListGuards returns the checks that the distribution adds to those of every platform.
 func (p Planner) ListGuards() []guard.Rule {
 	name := p.in.Request.Procedure
-	if name == etcdops.ProcedureRestart {
+	if name == nodeops.ProcedureRestart {
 		all := p.newServers(p.in.Request.Nodes)
 		return []guard.Rule{requireKnownConfig(all), p.requireMemberAddress(all), requireNoResetOption(all), requireOwnData(all), p.requireQuorumDuringRestart()}
 	}
@@ -57,11 +58,11 @@ func (p Planner) ListGuards() []guard.Rule {
 		rules = append(rules, requireNoResetOption(changed), warnOfDeletion(seed))
 	}
 	switch {
-	case name == etcdops.ProcedureRejoin && p.isRancher():
+	case name == nodeops.ProcedureRejoin && p.isRancher():
 		rules = append(rules, requireAPI(seed, joiners[0]))
-	case name == etcdops.ProcedureSalvage:
+	case name == nodeops.ProcedureSalvage:
 		rules = append(rules, checkServerOption(seed), requireUnitOptions(seed), checkBareReset(seed))
-	case name == etcdops.ProcedureRestore && p.isRancher():
+	case name == nodeops.ProcedureRestore && p.isRancher():
 		rules = append(rules, checkServerOption(seed), requireUnitOptions(seed))
 	}
 	return append(rules, p.listSnapshotGuards(seed)...)

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/guard"
 )
 
@@ -25,12 +25,12 @@ func (p Planner) listSnapshotGuards(seed server) []guard.Rule {
 }
 
 // requireRestorable blocks on a file that the vendor's restore would refuse only after everything has been stopped.
-func requireRestorable(source etcdops.Snapshot, seed server) guard.Rule {
+func requireRestorable(source nodeops.Snapshot, seed server) guard.Rule {
 	return newRule("restore-format", "", func() guard.Result {
 		_, extractable := formatExtraction(source, source.Path)
 		archive := source.Distro.K0s
 		switch {
-		case source.Hash == etcdops.HashMissing:
+		case source.Hash == nodeops.HashMissing:
 			return guard.Block(msg.M("guard.restore-format.checksum", "product", seed.layout.Title))
 		case archive != nil && seed.layout.Family != distro.FamilyK0s:
 			return guard.Block(msg.M("guard.restore-format.k0s", "product", seed.layout.Title))
@@ -47,7 +47,7 @@ func requireRestorable(source etcdops.Snapshot, seed server) guard.Rule {
 }
 
 // requireVersion blocks on a snapshot from a newer release or from another minor version of etcd.
-func requireVersion(source etcdops.Snapshot, seed server) guard.Rule {
+func requireVersion(source nodeops.Snapshot, seed server) guard.Rule {
 	return newRule("restore-version", "", func() guard.Result {
 		then, knownThen := parseRelease(source.Distro.Release)
 		now, knownNow := parseRelease(seed.Distro.Version)
@@ -67,14 +67,14 @@ func requireVersion(source etcdops.Snapshot, seed server) guard.Rule {
 }
 
 // parseRelease parses "v1.34.3+k3s1" as 1.34.3.
-func parseRelease(release string) (etcdops.Version, bool) {
+func parseRelease(release string) (nodeops.Version, bool) {
 	version, _, _ := strings.Cut(strings.TrimPrefix(release, "v"), "+")
-	return etcdops.ParseVersion(version)
+	return nodeops.ParseVersion(version)
 }
 
 // requireToken blocks where the seed could not decrypt the snapshot's CAs, which it would notice only after replacing
 // its data (k3s-io/k3s, pkg/etcd/etcd.go: Reset).
-func requireToken(source etcdops.Snapshot, seed server) guard.Rule {
+func requireToken(source nodeops.Snapshot, seed server) guard.Rule {
 	return newRule("restore-token", reportLostToken, func() guard.Result {
 		own, wanted := seed.Distro.EffectiveTokenHash(), source.Distro.TokenHashes
 		switch fit := distro.CheckToken(own, wanted); {
@@ -90,14 +90,14 @@ func requireToken(source etcdops.Snapshot, seed server) guard.Rule {
 }
 
 // fitsAddress reports whether a snapshot does not name another peer address than the server's.
-func fitsAddress(source etcdops.Snapshot, s server) bool {
+func fitsAddress(source nodeops.Snapshot, s server) bool {
 	archive := source.Distro.K0s
 	return !archive.Complete() || archive.PeerAddress == "" || archive.PeerAddress == s.Distro.NodeIP
 }
 
 // requireAddress blocks where k0s would give the member another address than the node's. It takes that from the
 // archive's config (k0sproject/k0s, pkg/backup/etcd_unix.go).
-func requireAddress(source etcdops.Snapshot, seed server) guard.Rule {
+func requireAddress(source nodeops.Snapshot, seed server) guard.Rule {
 	return newRule("restore-address", reportOtherAddress, func() guard.Result {
 		archive := source.Distro.K0s
 		switch {

@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/guardtest"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	k3s, rke2, k0sPlatform            = etcdops.PlatformK3s, etcdops.PlatformRKE2, etcdops.PlatformK0s
-	restart, rejoin, salvage, restore = etcdops.ProcedureRestart, etcdops.ProcedureRejoin, etcdops.ProcedureSalvage, etcdops.ProcedureRestore
+	k3s, rke2, k0sPlatform            = nodeops.PlatformK3s, nodeops.PlatformRKE2, nodeops.PlatformK0s
+	restart, rejoin, salvage, restore = nodeops.ProcedureRestart, nodeops.ProcedureRejoin, nodeops.ProcedureSalvage, nodeops.ProcedureRestore
 	tag                               = "20261103-140314"
 )
 
@@ -28,12 +28,12 @@ type cluster struct {
 	request planning.Request
 }
 
-func newCluster(platform etcdops.Platform, procedure etcdops.Procedure) *cluster {
+func newCluster(platform nodeops.Platform, procedure nodeops.Procedure) *cluster {
 	c := &cluster{request: planning.Request{Procedure: procedure, Tag: tag}}
 	c.Facts, c.Verdict = guardtest.NewDistroFacts(platform)
 	switch procedure {
 	case restore:
-		c.Snapshots = []etcdops.Snapshot{guardtest.NewDistroSnapshot(c.Facts, "master-2")}
+		c.Snapshots = []nodeops.Snapshot{guardtest.NewDistroSnapshot(c.Facts, "master-2")}
 	case salvage:
 		c.node(2).Endpoint.Revision++
 	default:
@@ -42,7 +42,7 @@ func newCluster(platform etcdops.Platform, procedure etcdops.Procedure) *cluster
 	return c
 }
 
-func (c *cluster) node(number int) *etcdops.NodeFacts { return &c.Facts.Nodes[number-1] }
+func (c *cluster) node(number int) *nodeops.NodeFacts { return &c.Facts.Nodes[number-1] }
 
 func (c *cluster) set(number int, s distro.Setting) {
 	c.node(number).Distro.Settings = append(c.node(number).Distro.Settings, s)
@@ -51,7 +51,7 @@ func (c *cluster) set(number int, s distro.Setting) {
 // addAddress gives a node a second address, and makes it the one that novatui expects etcd to take.
 func (c *cluster) addAddress(number int) {
 	n := c.node(number)
-	n.Distro.NodeIP, n.Host.Addresses = "192.0.2.9", []etcdops.AddressFacts{{IP: "192.0.2.9"}, {IP: n.Address}}
+	n.Distro.NodeIP, n.Host.Addresses = "192.0.2.9", []nodeops.AddressFacts{{IP: "192.0.2.9"}, {IP: n.Address}}
 }
 
 func (c *cluster) planner() Planner {
@@ -136,7 +136,7 @@ func TestWhatPeopleLost(t *testing.T) {
 	}
 }
 
-func newRow(id string, platform etcdops.Platform, procedure etcdops.Procedure, cases ...guardtest.Case[cluster]) guardtest.Row[cluster] {
+func newRow(id string, platform nodeops.Platform, procedure nodeops.Procedure, cases ...guardtest.Case[cluster]) guardtest.Row[cluster] {
 	return guardtest.Row[cluster]{
 		Func: id, ID: id, Cases: cases, Setup: func(c *cluster) { *c = *newCluster(platform, procedure) },
 		Rule: func(c *cluster) guard.Rule {
@@ -170,24 +170,24 @@ var table = []guardtest.Row[cluster]{
 		}),
 		lets("last started with a virtual IP", "member-address.pass", func(c *cluster) {
 			n := c.node(2)
-			n.Host.Addresses = []etcdops.AddressFacts{{IP: n.Address}, {IP: "10.0.0.100"}}
+			n.Host.Addresses = []nodeops.AddressFacts{{IP: n.Address}, {IP: "10.0.0.100"}}
 			n.Env.Values["ETCD_INITIAL_ADVERTISE_PEER_URLS"] = "https://10.0.0.100:2380"
 		}),
 		lets("dual stack, with IPv6 in another spelling", "member-address.pass", func(c *cluster) {
 			for i, last := range []string{"1", "2", "3"} {
 				n := c.node(i + 1)
-				n.Distro.NodeIP, n.Host.Addresses = "fd00::"+last, []etcdops.AddressFacts{{IP: "fd00::" + last}, {IP: n.Address}}
+				n.Distro.NodeIP, n.Host.Addresses = "fd00::"+last, []nodeops.AddressFacts{{IP: "fd00::" + last}, {IP: n.Address}}
 				c.set(i+1, distro.Setting{Name: "node-ip", Value: "FD00:0::" + last + "," + n.Address})
 				c.Facts.Members[i].PeerURLs = []string{"https://[FD00:0::" + last + "]:2380"}
 				n.Endpoint.OwnMembers, n.Env.Exists = c.Facts.Members, false
 			}
 		}),
 		blocks("a virtual IP on flannel's interface", "member-address.several", func(c *cluster) {
-			c.node(2).Host.Addresses = []etcdops.AddressFacts{{IP: "10.0.0.2", Device: "eth1"}, {IP: "10.0.0.100", Device: "eth1"}}
+			c.node(2).Host.Addresses = []nodeops.AddressFacts{{IP: "10.0.0.2", Device: "eth1"}, {IP: "10.0.0.100", Device: "eth1"}}
 			c.set(2, distro.Setting{Name: "flannel-iface", Value: "eth1"})
 		}),
 		lets("dual stack on flannel's interface", "member-address.pass", func(c *cluster) {
-			c.node(2).Host.Addresses = []etcdops.AddressFacts{{IP: "10.0.0.2", Device: "eth1"}, {IP: "fd00::2", Device: "eth1"}, {IP: "192.0.2.9", Device: "eth0"}}
+			c.node(2).Host.Addresses = []nodeops.AddressFacts{{IP: "10.0.0.2", Device: "eth1"}, {IP: "fd00::2", Device: "eth1"}, {IP: "192.0.2.9", Device: "eth0"}}
 			c.set(2, distro.Setting{Name: "flannel-iface", Value: "eth1"})
 		}),
 		warns("moved", "member-address.unknown", func(c *cluster) { c.node(2).Distro.NodeIP = "192.0.2.9" })),
@@ -212,7 +212,7 @@ var table = []guardtest.Row[cluster]{
 		warns("first server", "join-config.unset", func(c *cluster) { c.request.Nodes = []string{"master-1"} }),
 		blocks("other token", "join-config.token", func(c *cluster) { c.node(2).Distro.ConfiguredTokenHash = "ffffffffffff" }),
 		blocks("only etcd runs", "join-config.seed-down", func(c *cluster) {
-			c.node(1).Service.State, c.node(3).Service.State = etcdops.ServiceStopped, etcdops.ServiceStopped
+			c.node(1).Service.State, c.node(3).Service.State = nodeops.ServiceStopped, nodeops.ServiceStopped
 		}),
 		blocks("no token", "join-config.token", func(c *cluster) {
 			d := &c.node(2).Distro
@@ -229,7 +229,7 @@ var table = []guardtest.Row[cluster]{
 		c.set(2, distro.Setting{Name: "agent-token", Secret: true, Origin: distro.OriginFlag})
 	})),
 	newRow("restore-format", k3s, restore,
-		blocks("copied database", "restore-format.checksum", func(c *cluster) { c.Snapshots[0].Hash = etcdops.HashMissing }),
+		blocks("copied database", "restore-format.checksum", func(c *cluster) { c.Snapshots[0].Hash = nodeops.HashMissing }),
 		blocks("k0s backup", "restore-format.k0s", func(c *cluster) { c.Snapshots[0].Distro.K0s = &etcddb.K0sArchive{} }),
 		blocks("zstd", "restore-format.packing", func(c *cluster) { c.Snapshots[0].Packing = etcddb.Zstd }),
 		warns("bare on k0s", "restore-format.bare", func(c *cluster) { *c = *newCluster(k0sPlatform, restore) }),
@@ -263,18 +263,18 @@ func TestGuards(t *testing.T) {
 
 func TestOtherProceduresNameAnAlternative(t *testing.T) {
 	for _, test := range []struct {
-		platform  etcdops.Platform
-		procedure etcdops.Procedure
+		platform  nodeops.Platform
+		procedure nodeops.Procedure
 		want      string
 	}{
-		{k3s, etcdops.ProcedureDefrag, "novatui plan restart --node master-1,master-2,master-3"},
-		{k0sPlatform, etcdops.ProcedureRenew, "novatui plan restart"},
-		{k0sPlatform, etcdops.ProcedureDefrag, "etcdctl"},
+		{k3s, nodeops.ProcedureDefrag, "novatui plan restart --node master-1,master-2,master-3"},
+		{k0sPlatform, nodeops.ProcedureRenew, "novatui plan restart"},
+		{k0sPlatform, nodeops.ProcedureDefrag, "etcdctl"},
 		{k0sPlatform, salvage, "novatui plan restore --rescue"},
-		{k0sPlatform, etcdops.ProcedureRemove, "k0s etcd leave"},
-		{rke2, etcdops.ProcedureJoin, "Install RKE2"},
-		{rke2, etcdops.ProcedureReaddress, "rejoin its member"},
-		{rke2, etcdops.ProcedureRebuild, "novatui diagnose"},
+		{k0sPlatform, nodeops.ProcedureRemove, "k0s etcd leave"},
+		{rke2, nodeops.ProcedureJoin, "Install RKE2"},
+		{rke2, nodeops.ProcedureReaddress, "rejoin its member"},
+		{rke2, nodeops.ProcedureRebuild, "novatui diagnose"},
 	} {
 		why := newCluster(test.platform, test.procedure).planner().Refuse()
 		if checkText(t, why); !strings.Contains(msg.New("en").S(why), test.want) {

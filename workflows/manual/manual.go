@@ -9,9 +9,9 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
@@ -57,7 +57,7 @@ func (p Planner) isRancher() bool { return p.layout.Family == distro.FamilyRanch
 
 func (p Planner) newServer(node string) server {
 	n := p.in.Node(node)
-	namesake := func(o etcdops.NodeFacts) bool { return o.Node != node && o.Host.Hostname == n.Host.Hostname }
+	namesake := func(o nodeops.NodeFacts) bool { return o.Node != node && o.Host.Hostname == n.Host.Hostname }
 	return server{
 		NodeFacts: n, layout: p.layout, suffix: p.in.AsideSuffix(), member: findMember(p.listMembers(), n),
 		sharesName: n.Host.Hostname == "" || slices.ContainsFunc(p.in.Facts.Nodes, namesake),
@@ -66,14 +66,14 @@ func (p Planner) newServer(node string) server {
 
 // listMembers returns the members of the cluster that is repaired. For a rejoin that leaves out the member of a second
 // cluster, which the facts list too.
-func (p Planner) listMembers() []etcdops.Member {
+func (p Planner) listMembers() []nodeops.Member {
 	members := p.in.Facts.Members
-	if p.in.Request.Procedure != etcdops.ProcedureRejoin {
+	if p.in.Request.Procedure != nodeops.ProcedureRejoin {
 		return members
 	}
 	own := slices.Clone(p.in.Node(p.ChooseSeed()).Endpoint.OwnMembers)
 	for i := range own {
-		if at := slices.IndexFunc(members, func(m etcdops.Member) bool { return m.ID == own[i].ID }); at >= 0 {
+		if at := slices.IndexFunc(members, func(m nodeops.Member) bool { return m.ID == own[i].ID }); at >= 0 {
 			own[i].Node = members[at].Node
 		}
 	}
@@ -99,7 +99,7 @@ func (p Planner) ListServers() []string {
 // IsReaddress reports whether a salvage only gives the sole server its new address, and so loses nothing.
 func (p Planner) IsReaddress() bool {
 	all := p.ListServers()
-	if p.in.Request.Procedure != etcdops.ProcedureSalvage || len(all) != 1 || len(p.in.Facts.Members) != 1 {
+	if p.in.Request.Procedure != nodeops.ProcedureSalvage || len(all) != 1 || len(p.in.Facts.Members) != 1 {
 		return false
 	}
 	n := p.in.Node(all[0])
@@ -126,11 +126,11 @@ func (p Planner) HasLeftAddress(node string) bool {
 // ChooseSeed returns the node whose cluster the others join, or "" if there is none.
 func (p Planner) ChooseSeed() string {
 	switch r := p.in.Request; {
-	case r.Procedure == etcdops.ProcedureRejoin:
+	case r.Procedure == nodeops.ProcedureRejoin:
 		return p.chooseRejoinSeed()
 	case p.IsReaddress():
 		return p.ListServers()[0]
-	case r.Procedure == etcdops.ProcedureSalvage:
+	case r.Procedure == nodeops.ProcedureSalvage:
 		source, _ := p.in.SalvageSource()
 		return source.Node
 	}
@@ -146,10 +146,10 @@ func (p Planner) chooseRejoinSeed() string {
 		m, _ := p.in.Verdict.MemberOn(node)
 		return !m.Healthy || slices.Contains(nodes, node)
 	})
-	for _, prefer := range []func(etcdops.NodeFacts) bool{
-		func(n etcdops.NodeFacts) bool { return n.Service.Running() },
-		func(n etcdops.NodeFacts) bool { return n.Readyz.OK },
-		func(n etcdops.NodeFacts) bool {
+	for _, prefer := range []func(nodeops.NodeFacts) bool{
+		func(n nodeops.NodeFacts) bool { return n.Service.Running() },
+		func(n nodeops.NodeFacts) bool { return n.Readyz.OK },
+		func(n nodeops.NodeFacts) bool {
 			return parseHost(p.in.Node(nodes[0]).Distro.Value(p.layout.JoinOption)) == n.Distro.NodeIP
 		},
 	} {
@@ -182,9 +182,9 @@ func (p Planner) chooseRestoreSeed() string {
 }
 
 // findSnapshot returns the snapshot of a restore, if one has been chosen.
-func (p Planner) findSnapshot() (etcdops.Snapshot, bool) {
+func (p Planner) findSnapshot() (nodeops.Snapshot, bool) {
 	if len(p.in.Snapshots) == 0 {
-		return etcdops.Snapshot{}, false
+		return nodeops.Snapshot{}, false
 	}
 	return p.in.Snapshots[0], true
 }

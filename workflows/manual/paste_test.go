@@ -13,10 +13,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
@@ -72,7 +72,7 @@ type site struct {
 	book runbook.Runbook
 }
 
-func newSite(t *testing.T, procedure etcdops.Procedure) *site {
+func newSite(t *testing.T, procedure nodeops.Procedure) *site {
 	t.Helper()
 	s := &site{t: t, root: filepath.Join(t.TempDir(), "it's here")}
 	c := newCluster(k3s, procedure)

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/query"
 )
@@ -20,19 +20,19 @@ func (p Planner) Refuse() msg.Msg {
 		return msg.M("runbook.instead.datastore", "product", product, "sqlite", store == distro.DatastoreSQLite)
 	}
 	switch name := p.in.Request.Procedure; {
-	case name == etcdops.ProcedureSalvage && !p.isRancher():
+	case name == nodeops.ProcedureSalvage && !p.isRancher():
 		return msg.M("runbook.instead.salvage")
-	case slices.Contains([]etcdops.Procedure{etcdops.ProcedureRestart, etcdops.ProcedureRejoin, etcdops.ProcedureSalvage, etcdops.ProcedureRestore}, name):
+	case slices.Contains([]nodeops.Procedure{nodeops.ProcedureRestart, nodeops.ProcedureRejoin, nodeops.ProcedureSalvage, nodeops.ProcedureRestore}, name):
 		return msg.Msg{}
-	case name == etcdops.ProcedureRenew, name == etcdops.ProcedureDefrag && p.layout.MaintainsAtStart:
-		return msg.M("runbook.instead.restart", "product", product, "defrag", name == etcdops.ProcedureDefrag, "nodes", remote.Quote(strings.Join(p.ListServers(), ",")))
-	case name == etcdops.ProcedureDefrag:
+	case name == nodeops.ProcedureRenew, name == nodeops.ProcedureDefrag && p.layout.MaintainsAtStart:
+		return msg.M("runbook.instead.restart", "product", product, "defrag", name == nodeops.ProcedureDefrag, "nodes", remote.Quote(strings.Join(p.ListServers(), ",")))
+	case name == nodeops.ProcedureDefrag:
 		return msg.M("runbook.instead.defrag")
-	case name == etcdops.ProcedureRemove:
+	case name == nodeops.ProcedureRemove:
 		return msg.M("runbook.instead.remove", "product", product, "rancher", p.isRancher())
-	case name == etcdops.ProcedureJoin:
+	case name == nodeops.ProcedureJoin:
 		return msg.M("runbook.instead.join", "product", product, "option", p.layout.JoinOption)
-	case name == etcdops.ProcedureReaddress:
+	case name == nodeops.ProcedureReaddress:
 		return msg.M("runbook.instead.readdress", "rancher", p.isRancher())
 	}
 	return msg.M("runbook.instead.other", "product", product)
@@ -54,7 +54,7 @@ func (p Planner) Write() runbook.Runbook {
 	switch {
 	case p.in.Replaces():
 		return p.writeReplacement()
-	case p.in.Request.Procedure == etcdops.ProcedureRejoin:
+	case p.in.Request.Procedure == nodeops.ProcedureRejoin:
 		return p.writeRejoin()
 	}
 	return p.writeRestart()

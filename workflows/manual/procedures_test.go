@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func findCommands(t *testing.T, c *cluster, id string) string {
@@ -24,8 +25,8 @@ func findCommands(t *testing.T, c *cluster, id string) string {
 
 func TestRunbooksAreValidShellAndFitTheScreen(t *testing.T) {
 	var script strings.Builder
-	for _, platform := range []etcdops.Platform{k3s, rke2, k0sPlatform} {
-		for _, procedure := range []etcdops.Procedure{restart, rejoin, salvage, restore} {
+	for _, platform := range []nodeops.Platform{k3s, rke2, k0sPlatform} {
+		for _, procedure := range []nodeops.Procedure{restart, rejoin, salvage, restore} {
 			p := newCluster(platform, procedure).planner()
 			if !p.Refuse().Zero() {
 				continue
@@ -71,7 +72,7 @@ func TestRejoinChoosesARunningServer(t *testing.T) {
 	if got := c.planner().ChooseSeed(); got != "master-1" {
 		t.Errorf("joins %s, although it is configured to join master-1", got)
 	}
-	c.node(1).Service.State = etcdops.ServiceStopped // Its etcd and its API server keep running.
+	c.node(1).Service.State = nodeops.ServiceStopped // Its etcd and its API server keep running.
 	if got := c.planner().ChooseSeed(); got != "master-3" {
 		t.Errorf("joins %s, although only master-3 runs its server", got)
 	}

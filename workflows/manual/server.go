@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -22,12 +22,12 @@ const peerPort = "2380"
 
 // server builds the commands that are the same in every distribution, for one node.
 type server struct {
-	etcdops.NodeFacts
+	nodeops.NodeFacts
 	layout *distro.Layout
 	// suffix ends the name of everything that the runbook leaves on the node.
 	suffix string
 	// member is the node's entry in the member list; zero if it has none.
-	member etcdops.Member
+	member nodeops.Member
 	// sharesName means that the host name does not tell the node from the others.
 	sharesName bool
 }
@@ -93,16 +93,16 @@ func parseHost(urls ...string) string {
 
 // findMember returns a node's entry in a member list. After a change of address only its name leads to it: the node's
 // name, which K3s and RKE2 follow with eight hexadecimal digits.
-func findMember(members []etcdops.Member, n etcdops.NodeFacts) etcdops.Member {
+func findMember(members []nodeops.Member, n nodeops.NodeFacts) nodeops.Member {
 	name := regexp.MustCompile(`^` + regexp.QuoteMeta(n.Distro.NodeName) + `(-[0-9a-f]{8})?$`)
-	i := slices.IndexFunc(members, func(m etcdops.Member) bool { return m.Node == n.Node })
+	i := slices.IndexFunc(members, func(m nodeops.Member) bool { return m.Node == n.Node })
 	if i < 0 && n.Distro.NodeName != "" {
-		i = slices.IndexFunc(members, func(m etcdops.Member) bool {
+		i = slices.IndexFunc(members, func(m nodeops.Member) bool {
 			return m.Node == "" && (name.MatchString(m.Name) || m.Unstarted() && parseHost(m.PeerURLs...) == n.Distro.NodeIP)
 		})
 	}
 	if i < 0 {
-		return etcdops.Member{}
+		return nodeops.Member{}
 	}
 	return members[i]
 }

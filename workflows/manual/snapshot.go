@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
@@ -22,7 +23,7 @@ const (
 // stageSteps put a verified copy of the snapshot on the seed before anything is stopped, in the form that the vendor
 // restores, and return its path. The original may be pruned meanwhile, and K3s would unpack a zip file into the
 // working directory (k3s-io/k3s, pkg/etcd/snapshot.go: decompressSnapshot).
-func (p Planner) stageSteps(seed server, source etcdops.Snapshot) (steps []runbook.Step, staged string) {
+func (p Planner) stageSteps(seed server, source nodeops.Snapshot) (steps []runbook.Step, staged string) {
 	file := locateFile(source)
 	if source.Node != seed.Node {
 		received := seed.Distro.Path("received" + seed.suffix)
@@ -63,7 +64,7 @@ func packK0sBackup(s server) chain {
 }
 
 // locateFile returns the path of a snapshot's file, without the member of an archive.
-func locateFile(s etcdops.Snapshot) string {
+func locateFile(s nodeops.Snapshot) string {
 	if s.Member == "" {
 		return s.Path
 	}
@@ -71,7 +72,7 @@ func locateFile(s etcdops.Snapshot) string {
 }
 
 // formatExtraction returns the command that prints the database in a file, and whether there is one for its packing.
-func formatExtraction(s etcdops.Snapshot, file string) (string, bool) {
+func formatExtraction(s nodeops.Snapshot, file string) (string, bool) {
 	switch {
 	case s.Packing == etcddb.Plain:
 		return command("cat", file), true

@@ -6,9 +6,9 @@ import (
 	"strconv"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -214,7 +214,7 @@ func swapBack(s server, dirs []string) string {
 
 // takesRestoredKeys reports whether s is a server without etcd whose keys and CAs the follow-up replaces.
 func (p Planner) takesRestoredKeys(s server) bool {
-	return s.Reachable && s.Distro.EtcdDisabled && p.in.Request.Procedure == etcdops.ProcedureRestore
+	return s.Reachable && s.Distro.EtcdDisabled && p.in.Request.Procedure == nodeops.ProcedureRestore
 }
 
 // reconnectStep restarts a node that runs no member. A server among those has the cluster's keys and CAs too.
@@ -242,7 +242,7 @@ func (p Planner) followUpSteps(seed server) []runbook.Step {
 	nodes := seed.newStep("nodes", msg.M("runbook.nodes"), run(append(p.layout.Kubectl(seed.Distro), "get", "nodes")...))
 	nodes.Note = msg.M("runbook.nodes.note", "unit", p.layout.AgentUnit, "gone", p.in.Gone())
 	steps = append(steps, nodes)
-	if p.in.Request.Procedure == etcdops.ProcedureRestore {
+	if p.in.Request.Procedure == nodeops.ProcedureRestore {
 		steps = append(steps, runbook.Step{
 			ID: "watchers", Title: msg.M("runbook.watchers"), Note: msg.M("runbook.watchers.note", "product", p.layout.Title, "unit", p.layout.AgentUnit),
 		})

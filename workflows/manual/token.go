@@ -4,9 +4,9 @@ import (
 	"cmp"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // caPin is the hash in a token K10HASH::USER:PASSWORD of K3s or RKE2. A server without etcd data exits unless that is
@@ -27,7 +27,7 @@ func (p Planner) findPin(s, seed server) (pin caPin, mayDiffer bool) {
 		pin = caPin{hash: s.Distro.ConfiguredTokenCA, file: cmp.Or(file, token.File), inUnit: file == "" && token.Origin != distro.OriginConfig}
 	}
 	differs := seed.Distro.TokenCA != "" && seed.Distro.TokenCA != pin.hash
-	return pin, pin.hash != "" && (differs || p.in.Request.Procedure == etcdops.ProcedureRestore)
+	return pin, pin.hash != "" && (differs || p.in.Request.Procedure == nodeops.ProcedureRestore)
 }
 
 func locateSentHash(s server) string { return s.Distro.Path("ca-hash" + s.suffix) }

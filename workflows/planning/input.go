@@ -10,6 +10,8 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/query"
 )
@@ -20,7 +22,7 @@ type Input struct {
 	// run began with, and to which it leads back.
 	Facts     etcdops.Facts
 	Verdict   etcdops.Verdict
-	Snapshots []etcdops.Snapshot
+	Snapshots []nodeops.Snapshot
 	Request   Request
 	// Undone is the run that a rollback takes back, and nil in every other plan.
 	Undone *UndoneRun
@@ -43,14 +45,14 @@ func NewInput(s Stored, r Request) *Input {
 
 // Host returns the command builders for a node that the request was checked to know, for questions about it. Steps
 // use their builder's Host, which fails the plan for an unknown node.
-func (in *Input) Host(node string) etcdops.Host {
+func (in *Input) Host(node string) nodeops.Host {
 	h, _ := in.Facts.Host(node)
 	return h
 }
 
 // Node returns the planning-time facts of a node that the request was checked
 // to know.
-func (in *Input) Node(name string) etcdops.NodeFacts { return query.Node(in.Facts, name) }
+func (in *Input) Node(name string) nodeops.NodeFacts { return query.Node(in.Facts, name) }
 
 // Label returns a node's member name, or the node's own where it has none.
 func (in *Input) Label(node string) string {
@@ -75,8 +77,8 @@ func (in *Input) Labels(nodes []string) []string {
 // ChooseHelper chooses the member that answers for the cluster while others
 // are repaired: a healthy follower before the leader, so that the leader is
 // spared the snapshot's load.
-func (in *Input) ChooseHelper(except ...string) (etcdops.NodeFacts, bool) {
-	var leader etcdops.NodeFacts
+func (in *Input) ChooseHelper(except ...string) (nodeops.NodeFacts, bool) {
+	var leader nodeops.NodeFacts
 	for _, m := range in.Verdict.Members {
 		if m.Node == "" || slices.Contains(except, m.Node) || !m.Healthy || m.Member.Learner {
 			continue
@@ -91,7 +93,7 @@ func (in *Input) ChooseHelper(except ...string) (etcdops.NodeFacts, bool) {
 
 // ChooseJoinHelper returns ChooseHelper's node, with the version of its endpoint where the binary did not report one
 // in time. The version decides whether the new member begins as a learner.
-func (in *Input) ChooseJoinHelper(node string) (etcdops.NodeFacts, bool) {
+func (in *Input) ChooseJoinHelper(node string) (nodeops.NodeFacts, bool) {
 	n, ok := in.ChooseHelper(node)
 	n.Versions.Etcd = cmp.Or(n.Versions.Etcd, n.Endpoint.Version)
 	return n, ok
@@ -99,7 +101,7 @@ func (in *Input) ChooseJoinHelper(node string) (etcdops.NodeFacts, bool) {
 
 // AssumeSetUp replaces a new machine's facts with those that it will have once it is set up like another node, because
 // the steps that add a member read their node's settings. It reports whether those facts can be derived.
-func (in *Input) AssumeSetUp(node string, like etcdops.NodeFacts) bool {
+func (in *Input) AssumeSetUp(node string, like nodeops.NodeFacts) bool {
 	will, lack := in.Facts.SetUpLike(in.Node(node), like)
 	if !lack.Zero() {
 		return false
@@ -110,9 +112,9 @@ func (in *Input) AssumeSetUp(node string, like etcdops.NodeFacts) bool {
 
 // Assume replaces a node's facts with those that it will have. It is the only method that changes the input, and leaves
 // Stored as it is.
-func (in *Input) Assume(will etcdops.NodeFacts) {
+func (in *Input) Assume(will nodeops.NodeFacts) {
 	in.Facts.Nodes = slices.Clone(in.Facts.Nodes)
-	at := slices.IndexFunc(in.Facts.Nodes, func(n etcdops.NodeFacts) bool { return n.Node == will.Node })
+	at := slices.IndexFunc(in.Facts.Nodes, func(n nodeops.NodeFacts) bool { return n.Node == will.Node })
 	in.Facts.Nodes[at] = will
 }
 
@@ -122,7 +124,7 @@ func (in *Input) JoinsKubeadmNode() bool {
 	if in.Undone != nil {
 		r = in.Undone.Request
 	}
-	return r.Procedure == etcdops.ProcedureJoin && in.Facts.Platform() == etcdops.PlatformKubeadm
+	return r.Procedure == nodeops.ProcedureJoin && in.Facts.Platform() == nodeops.PlatformKubeadm
 }
 
 // Gone returns the machines that the request declares gone: those that a removal is about, or those that a plan does
@@ -138,8 +140,8 @@ func (in *Input) Gone() []string {
 }
 
 // GoneMembers returns the members of the machines that are gone.
-func (in *Input) GoneMembers() []etcdops.Member {
-	var lost []etcdops.Member
+func (in *Input) GoneMembers() []nodeops.Member {
+	var lost []nodeops.Member
 	for _, node := range in.Gone() {
 		if m, listed := query.FindMember(in.Facts, node); listed {
 			lost = append(lost, m)
@@ -161,9 +163,9 @@ func (in *Input) Targets() []string {
 		return in.Rebuild.Nodes()
 	case in.Replaces():
 		return SeedNodes(in.Facts, in.Gone())
-	case in.Request.Procedure == etcdops.ProcedureDefrag:
+	case in.Request.Procedure == nodeops.ProcedureDefrag:
 		return query.MemberNodes(in.Facts)
-	case in.Request.Procedure == etcdops.ProcedureRemove:
+	case in.Request.Procedure == nodeops.ProcedureRemove:
 		return nil // Its nodes are gone, and the others stay as they are.
 	}
 	return in.Request.Nodes
@@ -176,7 +178,7 @@ func (in *Input) ExpectedHealthy(repaired []string) []string {
 	var nodes []string
 	for _, n := range in.Facts.Nodes {
 		m, ok := in.Verdict.MemberOn(n.Node)
-		up := ok && (m.Healthy || m.State == etcdops.StateNoQuorum)
+		up := ok && (m.Healthy || m.State == nodeops.StateNoQuorum)
 		if slices.Contains(repaired, n.Node) || up {
 			nodes = append(nodes, n.Node)
 		}
@@ -195,9 +197,9 @@ func (in *Input) RequireIdentity(nodes []string) guard.Rule {
 // getsNewData reports whether members get their data anew, and with them the peer URL of their
 // settings. What starts with its data keeps the one that the cluster knows.
 func (in *Input) getsNewData() bool {
-	return slices.Contains([]etcdops.Procedure{
-		etcdops.ProcedureRejoin, etcdops.ProcedureJoin, etcdops.ProcedureReaddress, etcdops.ProcedureRestore, etcdops.ProcedureSalvage,
-		etcdops.ProcedurePractice,
+	return slices.Contains([]nodeops.Procedure{
+		nodeops.ProcedureRejoin, nodeops.ProcedureJoin, nodeops.ProcedureReaddress, nodeops.ProcedureRestore, nodeops.ProcedureSalvage,
+		nodeops.ProcedurePractice,
 	}, in.Request.Procedure)
 }
 
@@ -206,7 +208,7 @@ func (in *Input) AsideSuffix() string { return ".novatui-" + in.Request.Tag }
 
 // AsidePath returns where a node's data directory goes.
 func (in *Input) AsidePath(node string) string {
-	return etcdops.AsidePath(in.Node(node).Data, in.Request.Tag)
+	return nodeops.AsidePath(in.Node(node).Data, in.Request.Tag)
 }
 
 // SnapshotPath returns where a plan keeps its snapshot on a node.
@@ -228,15 +230,15 @@ func (in *Input) APIsToStop() []string {
 	switch {
 	case in.Replaces(), in.Rebuild != nil:
 		return nodes
-	case in.Request.Procedure == etcdops.ProcedureReaddress:
+	case in.Request.Procedure == nodeops.ProcedureReaddress:
 		return nodes // its own settings name the old address too
-	case in.Request.Procedure == etcdops.ProcedureRejoin:
+	case in.Request.Procedure == nodeops.ProcedureRejoin:
 		return slices.DeleteFunc(nodes, func(node string) bool { return !in.Host(node).Plane().APIHinders() })
-	case in.Request.Procedure == etcdops.ProcedureRenew:
+	case in.Request.Procedure == nodeops.ProcedureRenew:
 		return slices.DeleteFunc(nodes, func(node string) bool { return in.Node(node).Readyz.OK })
-	case in.Request.Procedure == etcdops.ProcedureRestart:
+	case in.Request.Procedure == nodeops.ProcedureRestart:
 		return slices.DeleteFunc(nodes, func(node string) bool {
-			return !in.Host(node).Plane().APIHinders() || in.Node(node).Service.State != etcdops.ServiceStopped
+			return !in.Host(node).Plane().APIHinders() || in.Node(node).Service.State != nodeops.ServiceStopped
 		})
 	}
 	return nil
@@ -250,25 +252,25 @@ func (in *Input) WatchersToStop() []string {
 		p = in.Undone.Request.Procedure
 	}
 	if Replaces(p) || in.Rebuild != nil {
-		return etcdops.Watchers()
+		return nodeops.Watchers()
 	}
 	return nil
 }
 
 // Moves returns the address changes that the run applies: those of its nodes, or all where it bootstraps a new cluster.
-func (in *Input) Moves() []etcdops.Move {
+func (in *Input) Moves() []etcdconf.Move {
 	moves := in.Facts.Moves()
 	switch {
 	case in.Replaces():
 		return moves
-	case in.Request.Procedure == etcdops.ProcedureReaddress:
-		return slices.DeleteFunc(moves, func(m etcdops.Move) bool { return !slices.Contains(in.Request.Nodes, m.Node) })
+	case in.Request.Procedure == nodeops.ProcedureReaddress:
+		return slices.DeleteFunc(moves, func(m etcdconf.Move) bool { return !slices.Contains(in.Request.Nodes, m.Node) })
 	}
 	return nil
 }
 
 // ReaddressedEnv returns the settings of a node's etcd as they are once the run has written the new addresses.
-func (in *Input) ReaddressedEnv(node string) etcdops.EnvFacts {
+func (in *Input) ReaddressedEnv(node string) etcdconf.EnvFacts {
 	env := in.Node(node).Env
 	return env.With(env.Readdressed(in.Moves()))
 }
@@ -279,7 +281,7 @@ func (in *Input) AddressSettings(node string) []string {
 }
 
 // RenameCert returns a certificate as it is made anew for a node's new address.
-func (in *Input) RenameCert(node string, spec etcdops.CertSpec) etcdops.CertSpec {
+func (in *Input) RenameCert(node string, spec nodeops.CertSpec) nodeops.CertSpec {
 	spec = spec.Renamed(in.newAddresses())
 	// Where it did not hold for the old address either, there was nothing to replace.
 	if m, _ := in.Node(node).Moved(); m.New != "" && !slices.Contains(spec.SANs, m.New) {

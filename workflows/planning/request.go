@@ -1,19 +1,19 @@
 package planning
 
 import (
-	"time"
-
 	"slices"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/query"
 )
 
 // Request is what the operator asked for. It is stored in the plan.
 type Request struct {
-	Procedure etcdops.Procedure `json:"procedure"`
+	Procedure nodeops.Procedure `json:"procedure"`
 	// Nodes to act on; a full restore and a salvage always act on all.
 	Nodes []string `json:"nodes,omitempty"`
 	// Gone are the nodes whose machines are to be taken for gone for good: the plan counts
@@ -56,7 +56,7 @@ type Replay struct {
 	// Discarded is set if the replay stopped at a point in time.
 	Discarded *Discarded `json:"discarded,omitempty"`
 	// End is the last entry that was applied, and Missing counts those after it that a gap keeps out of reach.
-	End     etcdops.LogFacts `json:"end,omitzero"`
+	End     nodeops.LogFacts `json:"end,omitzero"`
 	Missing uint64           `json:"missing,omitempty"`
 	// Moment is the time that --until has asked for.
 	Moment time.Time `json:"moment,omitzero"`
@@ -89,7 +89,7 @@ type SnapshotRef struct {
 type Stored struct {
 	Facts     etcdops.Facts      `json:"facts"`
 	Verdict   etcdops.Verdict    `json:"verdict"`
-	Snapshots []etcdops.Snapshot `json:"snapshots,omitempty"`
+	Snapshots []nodeops.Snapshot `json:"snapshots,omitempty"`
 	// Rebuild is the full backup that blank nodes get, and what they were like.
 	Rebuild *fullbackup.Rebuild `json:"rebuild,omitempty"`
 	// Undone is the run that a rollback takes back.
@@ -103,16 +103,16 @@ func (r Request) IsRecovered() bool {
 
 // goneNodes returns the machines that a request takes for gone.
 func (r Request) goneNodes() []string {
-	if r.Procedure == etcdops.ProcedureRemove {
+	if r.Procedure == nodeops.ProcedureRemove {
 		return r.Nodes
 	}
 	return r.Gone
 }
 
 // Replaces reports whether a procedure bootstraps a new cluster in the place of the old one.
-func Replaces(name etcdops.Procedure) bool {
-	return name == etcdops.ProcedureRestore || name == etcdops.ProcedureSalvage || name == etcdops.ProcedurePractice ||
-		name == etcdops.ProcedureRebuild
+func Replaces(name nodeops.Procedure) bool {
+	return name == nodeops.ProcedureRestore || name == nodeops.ProcedureSalvage || name == nodeops.ProcedurePractice ||
+		name == nodeops.ProcedureRebuild
 }
 
 // RestoreHosts returns the nodes on which a restore bootstraps the new cluster: all but the machines that have no etcd
@@ -194,7 +194,7 @@ func (u *UndoneRun) MayServe() bool {
 
 // Targets returns the nodes whose members the run worked on.
 func (u *UndoneRun) Targets() []string {
-	if u.Request.Procedure == etcdops.ProcedureJoin || u.Request.Procedure == etcdops.ProcedureRemove {
+	if u.Request.Procedure == nodeops.ProcedureJoin || u.Request.Procedure == nodeops.ProcedureRemove {
 		return nil // until they can be taken back no more, they have changed nothing on a member's node
 	}
 	if len(u.Request.Nodes) > 0 {
@@ -207,4 +207,4 @@ func (u *UndoneRun) Targets() []string {
 func (u *UndoneRun) Hosts() []string { return SeedNodes(u.Facts, u.Request.goneNodes()) }
 
 // PreparedDrill reports whether the run has prepared a drill: what others changed since belongs to it, and goes with it.
-func (u *UndoneRun) PreparedDrill() bool { return u.Request.Procedure == etcdops.ProcedurePractice }
+func (u *UndoneRun) PreparedDrill() bool { return u.Request.Procedure == nodeops.ProcedurePractice }

@@ -7,6 +7,8 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/workflows/query"
 )
@@ -14,13 +16,13 @@ import (
 // SalvageSource returns the node whose data are salvaged, and whether its member answers: the
 // survivor, or else the member that the diagnosis has found to hold the newest
 // sound data.
-func (in *Input) SalvageSource() (n etcdops.NodeFacts, runs bool) {
+func (in *Input) SalvageSource() (n nodeops.NodeFacts, runs bool) {
 	if c, ok := diagnosis.Ahead(in.Facts); ok {
 		n := in.Node(c.Node)
 		return n, n.Endpoint.Answers
 	}
 	v := in.Verdict
-	recommended := v.Recommended.Procedure == etcdops.ProcedureSalvage && len(v.Recommended.Nodes) > 0
+	recommended := v.Recommended.Procedure == nodeops.ProcedureSalvage && len(v.Recommended.Nodes) > 0
 	if n, ok := in.FindSurvivor(); ok && (!recommended || !diagnosis.PassedOver(in.Facts, n.Node)) {
 		return n, true
 	}
@@ -31,16 +33,16 @@ func (in *Input) SalvageSource() (n etcdops.NodeFacts, runs bool) {
 	if nodes := diagnosis.Newest(in.Facts, v.Members); len(nodes) > 0 {
 		return in.Node(nodes[0]), false
 	}
-	return etcdops.NodeFacts{}, false
+	return nodeops.NodeFacts{}, false
 }
 
 // FindSurvivor returns the member that answers without a quorum and has the newest
 // data: the highest revision, then the highest raft index.
-func (in *Input) FindSurvivor() (etcdops.NodeFacts, bool) {
-	var best etcdops.NodeFacts
+func (in *Input) FindSurvivor() (nodeops.NodeFacts, bool) {
+	var best nodeops.NodeFacts
 	for _, n := range in.Facts.Nodes {
 		e := n.Endpoint
-		if m, _ := in.Verdict.MemberOn(n.Node); !e.Answers || e.Learner || m.State == etcdops.StateWrongCluster {
+		if m, _ := in.Verdict.MemberOn(n.Node); !e.Answers || e.Learner || m.State == nodeops.StateWrongCluster {
 			continue
 		}
 		if best.Node == "" || e.Revision > best.Endpoint.Revision ||
@@ -71,13 +73,13 @@ func (in *Input) ChosenCopy(f etcdops.Facts) (etcdops.Copy, bool) {
 // SeedScript returns the OpenShift script that bootstraps the new cluster, and the master on which it runs. Both are
 // empty where every master restores for itself.
 func (in *Input) SeedScript() (script, node string) {
-	if in.Request.Procedure == etcdops.ProcedureSalvage {
+	if in.Request.Procedure == nodeops.ProcedureSalvage {
 		if n, _ := in.SalvageSource(); n.OpenShift.Recent() && !n.Data.MountPoint {
-			return etcdops.QuorumScript, n.Node
+			return nodeops.QuorumScript, n.Node
 		}
 	}
-	if in.Request.Procedure == etcdops.ProcedureRestore && len(in.Snapshots) > 0 && in.scriptRestores(in.Snapshots[0]) {
-		return etcdops.RestoreScript, in.Snapshots[0].Node
+	if in.Request.Procedure == nodeops.ProcedureRestore && len(in.Snapshots) > 0 && in.scriptRestores(in.Snapshots[0]) {
+		return nodeops.RestoreScript, in.Snapshots[0].Node
 	}
 	return "", ""
 }
@@ -89,10 +91,10 @@ func (in *Input) UsesScript() bool {
 }
 
 // scriptRestores reports whether a snapshot is restored by OpenShift's script, instead of on every master.
-func (in *Input) scriptRestores(s etcdops.Snapshot) bool {
+func (in *Input) scriptRestores(s nodeops.Snapshot) bool {
 	n, f := in.Node(s.Node), in.Facts
 	switch {
-	case !s.Pair.Whole || s.Archive || s.Hash == etcdops.HashMissing || !n.OpenShift.Has(etcdops.RestoreScript):
+	case !s.Pair.Whole || s.Archive || s.Hash == nodeops.HashMissing || !n.OpenShift.Has(nodeops.RestoreScript):
 		return false
 	case n.Data.MountPoint: // the old data stay inside of it, and the script wants it empty
 		return false
@@ -114,7 +116,7 @@ func (in *Input) ReplacesPlane() bool {
 // RenewsNodes reports whether kubelets, network and control plane have to be started anew after the run. The vendor
 // asks for it after every restore but that by the script of 4.18 and later.
 func (in *Input) RenewsNodes() bool {
-	return in.Request.Procedure == etcdops.ProcedureRestore && (!in.UsesScript() || in.ReplacesPlane())
+	return in.Request.Procedure == nodeops.ProcedureRestore && (!in.UsesScript() || in.ReplacesPlane())
 }
 
 // SourceRevision returns the revision that the restored data has at least, or 0 if that is unknown.
@@ -122,7 +124,7 @@ func (in *Input) SourceRevision() int64 {
 	if len(in.Snapshots) > 0 {
 		return max(0, in.Snapshots[0].Revision)
 	}
-	if in.Request.Procedure == etcdops.ProcedurePractice {
+	if in.Request.Procedure == nodeops.ProcedurePractice {
 		return query.LastRevision(in.Facts)
 	}
 	n, _ := in.SalvageSource()
@@ -131,7 +133,7 @@ func (in *Input) SourceRevision() int64 {
 }
 
 // RevisionBump returns how far the restore moves revisions on, with the tools of a node.
-func (in *Input) RevisionBump(n etcdops.NodeFacts) int64 {
+func (in *Input) RevisionBump(n nodeops.NodeFacts) int64 {
 	if _, node := in.SeedScript(); in.Node(node).OpenShift.Bumps {
 		return etcdops.DefaultBump
 	}
@@ -145,7 +147,7 @@ func (in *Input) RevisionBump(n etcdops.NodeFacts) int64 {
 // its own addresses where its machine has new ones.
 func (in *Input) RestoreEnv(node string) map[string]string {
 	values := in.Node(node).Env.Readdressed(in.Moves())
-	maps.Copy(values, etcdops.Founding(in.RestoredCluster(), in.RestoredToken()))
+	maps.Copy(values, etcdconf.Founding(in.RestoredCluster(), in.RestoredToken()))
 	return values
 }
 
@@ -175,18 +177,18 @@ func (in *Input) RestoredToken() string {
 	if old == "" {
 		old = "etcd-cluster"
 	}
-	return etcdops.RestoredToken(old, in.Request.Tag)
+	return etcdconf.RestoredToken(old, in.Request.Tag)
 }
 
 // InOtherCluster reports whether a node belongs to another cluster than the one that the run bootstraps: by its
 // settings or, where the run does not write them, by its member's ID. The cluster's ID cannot decide it, because a
 // restore without some machines keeps the old one.
-func (in *Input) InOtherCluster(n etcdops.NodeFacts) (other, known bool) {
+func (in *Input) InOtherCluster(n nodeops.NodeFacts) (other, known bool) {
 	if in.Operated() && in.UsesScript() {
 		return false, false // the vendor's script takes a token by chance
 	}
 	if !in.Node(n.Node).Env.StartsElsewhere() && !in.Operated() {
 		return n.Env.Token() != in.RestoredToken(), n.Reachable && n.Env.Exists && n.Env.Error == ""
 	}
-	return n.Endpoint.MemberID != etcdops.FounderID(in.ReaddressedEnv(n.Node).PeerURLs(), in.RestoredToken()), n.Endpoint.Answers
+	return n.Endpoint.MemberID != etcdconf.FounderID(in.ReaddressedEnv(n.Node).PeerURLs(), in.RestoredToken()), n.Endpoint.Answers
 }

@@ -5,10 +5,11 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // KubeName returns the name of a node's Node object. Without one it returns the name that its kubelet registers by default.
-func KubeName(f etcdops.Facts, n etcdops.NodeFacts) (name string, registered bool) {
+func KubeName(f etcdops.Facts, n nodeops.NodeFacts) (name string, registered bool) {
 	host := strings.ToLower(n.Host.Hostname)
 	short, _, _ := strings.Cut(host, ".")
 	known := HeartbeatNames(f.Kubernetes.Nodes)

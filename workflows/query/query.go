@@ -12,29 +12,30 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // Node returns the facts of a node, or the zero value for an unknown one.
-func Node(f etcdops.Facts, name string) etcdops.NodeFacts {
+func Node(f etcdops.Facts, name string) nodeops.NodeFacts {
 	n, _ := f.NodeByName(name)
 	return n
 }
 
 // Nodes gives the facts of nodes. One that the facts do not have is one of which nothing is known.
-func Nodes(f etcdops.Facts, nodes []string) []etcdops.NodeFacts {
-	all := make([]etcdops.NodeFacts, len(nodes))
+func Nodes(f etcdops.Facts, nodes []string) []nodeops.NodeFacts {
+	all := make([]nodeops.NodeFacts, len(nodes))
 	for i, node := range nodes {
 		if n, known := f.NodeByName(node); known {
 			all[i] = n
 		} else {
-			all[i] = etcdops.NodeFacts{Node: node}
+			all[i] = nodeops.NodeFacts{Node: node}
 		}
 	}
 	return all
 }
 
 // MemberLabel names a member for people: its name, or its id while unstarted.
-func MemberLabel(m etcdops.Member) string {
+func MemberLabel(m nodeops.Member) string {
 	if m.Name != "" {
 		return m.Name
 	}
@@ -43,13 +44,13 @@ func MemberLabel(m etcdops.Member) string {
 
 // FindMember finds the member that a removal names: that of a node, or one on none of the nodes, by its name or its
 // id.
-func FindMember(f etcdops.Facts, name string) (etcdops.Member, bool) {
+func FindMember(f etcdops.Facts, name string) (nodeops.Member, bool) {
 	if _, ok := f.NodeByName(name); ok {
 		return f.MemberOf(name)
 	}
-	i := slices.IndexFunc(f.Members, func(m etcdops.Member) bool { return m.Node == "" && (m.Name == name || m.ID == name) })
+	i := slices.IndexFunc(f.Members, func(m nodeops.Member) bool { return m.Node == "" && (m.Name == name || m.ID == name) })
 	if i < 0 {
-		return etcdops.Member{}, false
+		return nodeops.Member{}, false
 	}
 	return f.Members[i], true
 }
@@ -67,7 +68,7 @@ func MemberNodes(f etcdops.Facts) []string {
 func DownNodes(v etcdops.Verdict) []string {
 	var nodes []string
 	for _, m := range v.Members {
-		if m.Node != "" && !m.Healthy && m.State != etcdops.StateNoQuorum && m.State != etcdops.StateNoEtcd {
+		if m.Node != "" && !m.Healthy && m.State != nodeops.StateNoQuorum && m.State != nodeops.StateNoEtcd {
 			nodes = append(nodes, m.Node)
 		}
 	}
@@ -76,19 +77,19 @@ func DownNodes(v etcdops.Verdict) []string {
 
 // OldCluster is the id and the membership of the cluster that is replaced, where a member has told both. Settings
 // alone know no ids.
-func OldCluster(f etcdops.Facts) (id string, members []etcdops.Member, known bool) {
+func OldCluster(f etcdops.Facts) (id string, members []nodeops.Member, known bool) {
 	for _, n := range f.Nodes {
 		if n.Endpoint.ClusterID != "" && id == "" {
 			id = n.Endpoint.ClusterID
 		}
 	}
-	nameless := slices.ContainsFunc(f.Members, func(m etcdops.Member) bool { return m.ID == "" })
+	nameless := slices.ContainsFunc(f.Members, func(m nodeops.Member) bool { return m.ID == "" })
 	return id, f.Members, id != "" && len(f.Members) > 0 && !nameless
 }
 
 // MayBeSound reports whether a silent member has data of which nothing proves that they are of no use: a member that
 // fails for a reason that nobody understands may hold everything.
-func MayBeSound(m etcdops.MemberVerdict, n etcdops.NodeFacts) bool {
+func MayBeSound(m etcdops.MemberVerdict, n nodeops.NodeFacts) bool {
 	return n.Reachable && !n.Endpoint.Answers && (m.Sound || !m.SoundKnown && !n.LacksLog())
 }
 
@@ -97,7 +98,7 @@ func MayBeSound(m etcdops.MemberVerdict, n etcdops.NodeFacts) bool {
 const MaxLag = 1000
 
 // Lag is how many raft entries a member's applied index is behind the most advanced member.
-func Lag(f etcdops.Facts, n etcdops.NodeFacts) uint64 {
+func Lag(f etcdops.Facts, n nodeops.NodeFacts) uint64 {
 	top := n.Endpoint.Applied
 	for _, o := range f.Nodes {
 		if o.Endpoint.Answers && o.Endpoint.ClusterID == n.Endpoint.ClusterID {
@@ -109,21 +110,21 @@ func Lag(f etcdops.Facts, n etcdops.NodeFacts) uint64 {
 
 // WorthDefrag reports whether the alarm is raised, or soon will be, or much would be freed.
 func WorthDefrag(f etcdops.Facts) bool {
-	return len(f.OutOfSpace()) > 0 || slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool {
+	return len(f.OutOfSpace()) > 0 || slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
 		return n.Endpoint.WorthDefrag() || n.NearQuota()
 	})
 }
 
 // FindRestorePod names a master whose manifest of etcd is that of a script.
 func FindRestorePod(f etcdops.Facts) string {
-	if i := slices.IndexFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.OpenShift.RestorePod }); i >= 0 {
+	if i := slices.IndexFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.OpenShift.RestorePod }); i >= 0 {
 		return f.Nodes[i].Node
 	}
 	return ""
 }
 
 // FindNodeWithoutKey names a master whose API server does not have the key of a backup.
-func FindNodeWithoutKey(f etcdops.Facts, p etcdops.Pair) string {
+func FindNodeWithoutKey(f etcdops.Facts, p nodeops.Pair) string {
 	for _, n := range f.Nodes {
 		if n.Reachable && p.Key != "" && !slices.Contains(n.KeyNames, p.Key) {
 			return n.Node
@@ -162,12 +163,12 @@ func NodeNames(f etcdops.Facts) []string {
 // Renewal is one certificate that is made anew, and by whom.
 type Renewal struct {
 	Node string
-	Spec etcdops.CertSpec
+	Spec nodeops.CertSpec
 	// Phase is what kubeadm calls it, where kubeadm renews it. Otherwise the authority's key on
 	// the node Signer signs. Without both somebody else has to sign.
 	Phase     string
 	Signer    string
-	Authority etcdops.AuthorityFacts
+	Authority nodeops.AuthorityFacts
 	// Reissued says that the old one is missing or wrong, so that the new one has a new key and none of its names.
 	Reissued bool
 }
@@ -206,19 +207,19 @@ func Renewals(f etcdops.Facts, nodes []string) []Renewal {
 }
 
 // MismatchedCerts are the certificates of a node that are not valid for its new address, each file once.
-func MismatchedCerts(n etcdops.NodeFacts) []etcdops.CertFacts {
+func MismatchedCerts(n nodeops.NodeFacts) []nodeops.CertFacts {
 	m, moved := n.Moved()
 	if !moved || m.New == "" {
 		return nil
 	}
 	urls := map[string][]string{"server": n.Env.ClientURLs(), "peer": n.Env.PeerURLs()}
-	bad := slices.DeleteFunc(slices.Clone(n.Certs), func(c etcdops.CertFacts) bool {
+	bad := slices.DeleteFunc(slices.Clone(n.Certs), func(c nodeops.CertFacts) bool {
 		return c.Error != "" || diagnosis.CoversHost(c, m.New) || !slices.ContainsFunc(urls[c.Use], func(s string) bool {
 			u, err := url.Parse(s)
 			return err == nil && u.Scheme == "https" && u.Hostname() == m.Old
 		}) && (c.Use != "kube" || !diagnosis.CoversHost(c, m.Old))
 	})
-	return slices.CompactFunc(bad, func(a, b etcdops.CertFacts) bool { return a.Path == b.Path })
+	return slices.CompactFunc(bad, func(a, b nodeops.CertFacts) bool { return a.Path == b.Path })
 }
 
 // Without returns names without some of them.
@@ -244,7 +245,7 @@ func MemberName(f etcdops.Facts, node string) string {
 }
 
 // MemberLabels returns MemberLabel for each of the members.
-func MemberLabels(members []etcdops.Member) []string {
+func MemberLabels(members []nodeops.Member) []string {
 	names := make([]string, len(members))
 	for i, m := range members {
 		names[i] = MemberLabel(m)
@@ -253,7 +254,7 @@ func MemberLabels(members []etcdops.Member) []string {
 }
 
 // SharesPeerURL reports whether a member has one of the peer URLs in a node's settings.
-func SharesPeerURL(m etcdops.Member, n etcdops.NodeFacts) bool {
+func SharesPeerURL(m nodeops.Member, n nodeops.NodeFacts) bool {
 	return slices.ContainsFunc(m.PeerURLs, func(u string) bool { return slices.Contains(n.Env.PeerURLs(), u) })
 }
 
@@ -275,7 +276,7 @@ func CheckDiskSpace(f etcdops.Facts, nodes ...string) error {
 		case d.FreeInodes == 0:
 			return msg.Error{Msg: msg.M("wait.no-inodes", "node", n.Node, "path", d.Path)}
 		default:
-			return msg.Error{Msg: msg.M("wait.no-room", "node", n.Node, "path", d.Path, "free", etcdops.SizeText(d.FreeBytes))}
+			return msg.Error{Msg: msg.M("wait.no-room", "node", n.Node, "path", d.Path, "free", nodeops.SizeText(d.FreeBytes))}
 		}
 	}
 	return nil
@@ -285,7 +286,7 @@ func CheckDiskSpace(f etcdops.Facts, nodes ...string) error {
 func FormatDate(t time.Time) string { return t.UTC().Format(time.DateOnly) }
 
 // MemberIDs returns the sorted IDs of the members.
-func MemberIDs(members []etcdops.Member) []string {
+func MemberIDs(members []nodeops.Member) []string {
 	var ids []string
 	for _, m := range members {
 		ids = append(ids, m.ID)

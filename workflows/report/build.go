@@ -9,10 +9,12 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // Build states what a run did, from its plan and journal, and what holds
@@ -128,14 +130,14 @@ func (r *Report) timeline(plan workflows.Opened, state engine.State) (destroyed 
 func (r *Report) headline() msg.Msg {
 	proofs := r.Summary.Proofs
 	switch {
-	case r.Summary.Proved && r.Procedure == string(etcdops.ProcedureBackup): // which says nothing of the cluster
+	case r.Summary.Proved && r.Procedure == string(nodeops.ProcedureBackup): // which says nothing of the cluster
 		return msg.M("report.headline.backup", "time", r.LookedAt.Local().Format(time.TimeOnly))
-	case r.Summary.Proved && r.Procedure == string(etcdops.ProcedureFixCause) && len(r.Summary.StillDown) == 0:
+	case r.Summary.Proved && r.Procedure == string(nodeops.ProcedureFixCause) && len(r.Summary.StillDown) == 0:
 		return msg.M("fix.headline", "time", r.LookedAt.Local().Format(time.TimeOnly), "took", duration(r.LookedAt.Sub(r.Started)))
 	case r.Summary.Proved && len(r.Summary.StillDown) > 0:
 		return msg.M("report.headline.partly", "time", r.LookedAt.Local().Format(time.TimeOnly),
 			"others", r.Summary.StillDown)
-	case r.Summary.Proved && r.Procedure == string(etcdops.ProcedurePostRestore):
+	case r.Summary.Proved && r.Procedure == string(nodeops.ProcedurePostRestore):
 		return msg.M("postrestore.headline", "time", r.LookedAt.Local().Format(time.TimeOnly))
 	case r.Summary.Proved:
 		return msg.M("report.headline.proved", "time", r.LookedAt.Local().Format(time.TimeOnly),
@@ -230,7 +232,7 @@ func (r *Report) todo(dir string, plan workflows.Opened, state engine.State, aft
 	}
 	switch {
 	case r.Outcome != engine.OutcomeDone && rec.Why.ID == "diagnosis.rec.resume" && rec.Why.Args["run"] == r.Run: // To resume it, which is listed.
-	case rec.Procedure != etcdops.ProcedureNone && rec.Procedure != "":
+	case rec.Procedure != nodeops.ProcedureNone && rec.Procedure != "":
 		todo = append(todo, r.recommend(rec, engine.OriginOf(dir).Flags()))
 	case (after.Verdict.State != etcdops.ClusterHealthy || len(later) > 0) && !rec.Why.Zero():
 		say(rec.Why)
@@ -291,11 +293,11 @@ func isReleasedBy(plan workflows.Opened, node, path string) bool {
 	before, _ := plan.Before.Facts.NodeByName(node)
 	stops := slices.ContainsFunc(plan.Stages, func(stage engine.Stage) bool {
 		return slices.ContainsFunc(stage.Steps, func(step engine.Step) bool {
-			kind, about := workflows.About(step.ID)
-			return kind == workflows.StepStop && about == node
+			kind, about := planning.About(step.ID)
+			return kind == planning.StepStop && about == node
 		})
 	})
-	return strings.HasSuffix(path, etcdops.ReleasedSuffix) && (stops || !slices.Contains(before.Kept, path))
+	return strings.HasSuffix(path, nodeops.ReleasedSuffix) && (stops || !slices.Contains(before.Kept, path))
 }
 
 // files says where everything lies: on this machine, and what the run set
@@ -310,7 +312,7 @@ func (r *Report) files(dir string, plan workflows.Opened, after Look) {
 	if !after.Known || plan.Tag == "" {
 		return
 	}
-	tell := func(title, remove string, n etcdops.NodeFacts, path string) {
+	tell := func(title, remove string, n nodeops.NodeFacts, path string) {
 		r.Summary.Files = append(r.Summary.Files, File{Title: msg.M(title), Node: n.Node, Path: path})
 		// Until the end is proved, the copies and the old data are the way back. Objects that only one
 		// member had lie nowhere else.
@@ -321,7 +323,7 @@ func (r *Report) files(dir string, plan workflows.Opened, after Look) {
 			r.Summary.Cleanup = append(r.Summary.Cleanup, Cleanup{Node: n.Node, Line: remove + remote.Quote(path)})
 		}
 	}
-	name := func(title, remove string, paths func(etcdops.NodeFacts) []string) {
+	name := func(title, remove string, paths func(nodeops.NodeFacts) []string) {
 		for _, n := range after.Facts.Nodes {
 			for _, path := range paths(n) {
 				base := filepath.Base(path)
@@ -331,9 +333,9 @@ func (r *Report) files(dir string, plan workflows.Opened, after Look) {
 			}
 		}
 	}
-	name("report.file.aside", "rm -rf -- ", func(n etcdops.NodeFacts) []string { return n.Asides })
-	name("report.file.copies", "rm -rf -- ", func(n etcdops.NodeFacts) []string { return n.Runs })
-	name("report.file.kept", "rm -- ", func(n etcdops.NodeFacts) []string { return n.Kept })
+	name("report.file.aside", "rm -rf -- ", func(n nodeops.NodeFacts) []string { return n.Asides })
+	name("report.file.copies", "rm -rf -- ", func(n nodeops.NodeFacts) []string { return n.Runs })
+	name("report.file.kept", "rm -- ", func(n nodeops.NodeFacts) []string { return n.Kept })
 	for _, n := range after.Facts.Nodes {
 		if n.Program != "" {
 			tell("report.file.program", "rm -rf -- ", n, n.Program)

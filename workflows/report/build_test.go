@@ -8,9 +8,11 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // TestReportDoesNotCallADegradedClusterHealthy: a run that proved what it was
@@ -29,7 +31,7 @@ func TestReportDoesNotCallADegradedClusterHealthy(t *testing.T) {
 // way back.
 func TestReportOffersNoCleanupBeforeTheProof(t *testing.T) {
 	plan := engine.Plan{Tag: "20261121-120000"}
-	after := Look{Known: true, Facts: etcdops.Facts{Nodes: []etcdops.NodeFacts{{
+	after := Look{Known: true, Facts: etcdops.Facts{Nodes: []nodeops.NodeFacts{{
 		Node: "m1", Runs: []string{"/var/lib/novatui/" + plan.Tag}, Asides: []string{"/var/lib/etcd.novatui-" + plan.Tag},
 	}}}}
 	for proved, want := range map[bool]int{false: 0, true: 2} {
@@ -45,11 +47,11 @@ func TestReportOffersNoCleanupBeforeTheProof(t *testing.T) {
 }
 
 func TestReportListsOnlyItsOwnDropIn(t *testing.T) {
-	facts := etcdops.Facts{Nodes: []etcdops.NodeFacts{{Node: "m1", Kept: []string{"/etc/90" + etcdops.ReleasedSuffix}}}}
+	facts := etcdops.Facts{Nodes: []nodeops.NodeFacts{{Node: "m1", Kept: []string{"/etc/90" + nodeops.ReleasedSuffix}}}}
 	for step, want := range map[string]int{"stop/m1": 1, "stop/m2": 0, "defrag/m1": 0} {
 		plan := engine.Plan{Tag: "20261121-120000", Stages: []engine.Stage{{Steps: []engine.Step{{ID: step}}}}}
 		var r Report
-		r.files("", workflows.Opened{Plan: plan, Before: workflows.Stored{Facts: facts}}, Look{Known: true, Facts: facts})
+		r.files("", workflows.Opened{Plan: plan, Before: planning.Stored{Facts: facts}}, Look{Known: true, Facts: facts})
 		if len(r.Summary.Files) != want {
 			t.Errorf("after %s, with a drop-in from before: %+v", step, r.Summary.Files)
 		}
@@ -62,9 +64,9 @@ func TestReportListsOnlyItsOwnDropIn(t *testing.T) {
 func TestReportOpensWithTheCause(t *testing.T) {
 	began := time.Date(2026, 11, 3, 12, 0, 0, 0, time.UTC)
 	facts := etcdops.Facts{
-		CollectedAt: began, Nodes: []etcdops.NodeFacts{{Node: "m2"}}, Members: []etcdops.Member{{Name: "etcd2", Node: "m2"}},
+		CollectedAt: began, Nodes: []nodeops.NodeFacts{{Node: "m2"}}, Members: []nodeops.Member{{Name: "etcd2", Node: "m2"}},
 	}
-	basis, err := json.Marshal(workflows.Stored{Facts: facts, Verdict: etcdops.Verdict{
+	basis, err := json.Marshal(planning.Stored{Facts: facts, Verdict: etcdops.Verdict{
 		State: etcdops.ClusterQuorumLost, Quorum: etcdops.Quorum{Needed: 2}, NoWritesSince: began.Add(-5 * time.Minute),
 		Causes: []etcdops.Cause{{ID: "unknown", Node: "m2", Confidence: etcdops.Certain, Title: msg.M("diagnosis.unknown.killed.title")}},
 	}})
@@ -118,7 +120,7 @@ func TestReportBeginsWithWhatIsDueNow(t *testing.T) {
 	restore, rejoin := plan, plan
 	restore.Procedure, restore.Afterwards, restore.NoReturnStage, restore.NoReturnCosts = "restore", msg.M("restore.afterwards"), "start", true
 	rejoin.Procedure, rejoin.NoReturnStage = "rejoin", "start"
-	pods := etcdops.Facts{Nodes: []etcdops.NodeFacts{{Node: "m1", APIServer: etcdops.APIServerPod}}}
+	pods := etcdops.Facts{Nodes: []nodeops.NodeFacts{{Node: "m1", APIServer: nodeops.APIServerPod}}}
 	for name, c := range map[string]struct {
 		plan    engine.Plan
 		outcome engine.Outcome
@@ -229,7 +231,7 @@ func opened(t *testing.T, p engine.Plan) workflows.Opened {
 // The Run screen shows a to-do up to its first colon.
 func TestRecommendedTodoBeginsWithTheFix(t *testing.T) {
 	plan := engine.Plan{Input: []byte("{}"), Basis: []byte("{}")}
-	salvage := etcdops.Recommendation{Procedure: etcdops.ProcedureSalvage, Why: msg.Raw("Salvage from m1: it has the newest data.")}
+	salvage := etcdops.Recommendation{Procedure: nodeops.ProcedureSalvage, Why: msg.Raw("Salvage from m1: it has the newest data.")}
 	after := Look{Known: true, Verdict: etcdops.Verdict{Recommended: salvage}}
 	todo := Build(t.TempDir(), opened(t, plan), engine.State{Outcome: engine.OutcomeDone}, after, GoneFile{}).Summary.Todo
 	if len(todo) == 0 || !strings.HasPrefix(msg.New("en").S(todo[0].Text), "Salvage from m1") {

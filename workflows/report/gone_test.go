@@ -10,22 +10,23 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote/inventory"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // TestGoneMachinesAndTheClusterFile: novatui changes its own cluster file, and no other, and only
 // for machines that did not come back. Otherwise the report has the line for it.
 func TestGoneMachinesAndTheClusterFile(t *testing.T) {
-	input, err := json.Marshal(workflows.Request{Procedure: etcdops.ProcedureRemove, Nodes: []string{"m2"}})
+	input, err := json.Marshal(planning.Request{Procedure: nodeops.ProcedureRemove, Nodes: []string{"m2"}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	plan := engine.Plan{Procedure: "remove", Input: input, Basis: []byte("{}"), Tag: "20261121-120000"}
 	const own = "cluster: prod\nnodes:\n  - { name: m1 }\n  - { name: m2 }\n"
-	silent := Look{Known: true, Facts: etcdops.Facts{Nodes: []etcdops.NodeFacts{{Node: "m1", Reachable: true}, {Node: "m2"}}}}
-	back := Look{Known: true, Facts: etcdops.Facts{Nodes: []etcdops.NodeFacts{{Node: "m2", Reachable: true}}}}
+	silent := Look{Known: true, Facts: etcdops.Facts{Nodes: []nodeops.NodeFacts{{Node: "m1", Reachable: true}, {Node: "m2"}}}}
+	back := Look{Known: true, Facts: etcdops.Facts{Nodes: []nodeops.NodeFacts{{Node: "m2", Reachable: true}}}}
 	for name, c := range map[string]struct {
 		text, since string
 		after       Look

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -53,7 +53,7 @@ func (r *Report) Update(runsDir string, plan workflows.Opened, state engine.Stat
 	if !state.Overtaken.Zero() {
 		end = msg.M("report.todo.closed", "why", state.Overtaken)
 	}
-	rollbacks := engine.SelectRuns(runsDir, func(id string, _ engine.Event) bool { return engine.IsRunOf(id, string(etcdops.ProcedureRollback)) })
+	rollbacks := engine.SelectRuns(runsDir, func(id string, _ engine.Event) bool { return engine.IsRunOf(id, string(nodeops.ProcedureRollback)) })
 	for _, by := range slices.Backward(rollbacks) {
 		if by.Undoes != state.Run || !by.Begun {
 			continue
@@ -109,7 +109,7 @@ func listWaysOn(dir string, plan workflows.Opened, state engine.State, after Loo
 		todo = append(todo, Todo{Text: msg.M("report.todo.resume", "run", run.ID)})
 	}
 	if run.Undoable {
-		todo = append(todo, Todo{Text: msg.M("rollback.todo", "run", run.ID), Procedure: etcdops.ProcedureRollback, Run: run.ID})
+		todo = append(todo, Todo{Text: msg.M("rollback.todo", "run", run.ID), Procedure: nodeops.ProcedureRollback, Run: run.ID})
 	}
 	return todo
 }

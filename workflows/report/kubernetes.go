@@ -5,12 +5,13 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 )
 
 // describeKubernetes records what the last diagnosis saw of the control plane, which a healthy etcd does not imply.
 func (r *Report) describeKubernetes(before etcdops.KubernetesState, after Look) {
-	if !r.Summary.Proved || r.Procedure == string(etcdops.ProcedureBackup) {
+	if !r.Summary.Proved || r.Procedure == string(nodeops.ProcedureBackup) {
 		return
 	}
 	k := after.Verdict.Kubernetes
@@ -61,7 +62,7 @@ func controlPlaneTodo(plan workflows.Opened, after Look) (now, later []Todo) {
 	if plan.Undoes != "" && !works && len(now) > 0 {
 		now, later = nil, now
 		id := "rollback.todo.later"
-		if fix := v.Recommended.Procedure; after.Known && fix != "" && fix != etcdops.ProcedureNone { // Waiting would not help.
+		if fix := v.Recommended.Procedure; after.Known && fix != "" && fix != nodeops.ProcedureNone { // Waiting would not help.
 			id = "rollback.todo.repair-first"
 		}
 		later[0].Text = msg.M(id, "what", later[0].Text)

@@ -7,8 +7,10 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 func TestHealthyEtcdIsNotAWorkingKubernetes(t *testing.T) {
@@ -56,7 +58,7 @@ func TestRollbackNamesTheWatchersIfKubernetesRanOnTheRestoredData(t *testing.T) 
 		"api-off/m1 place/m1 start/m1 api-on/m1": true,
 	} {
 		var plan workflows.Opened
-		plan.Before.Undone = &workflows.Undone{Facts: etcdops.Facts{Nodes: []etcdops.NodeFacts{{Node: "m1"}}}, Begun: strings.Fields(begun)}
+		plan.Before.Undone = &planning.Undone{Facts: etcdops.Facts{Nodes: []nodeops.NodeFacts{{Node: "m1"}}}, Begun: strings.Fields(begun)}
 		now, _ := controlPlaneTodo(plan, Look{})
 		if got := slices.ContainsFunc(now, func(todo Todo) bool { return todo.Text.ID == "rollback.todo.watchers" }); got != want {
 			t.Errorf("after %s: got %+v", begun, now)
@@ -66,22 +68,22 @@ func TestRollbackNamesTheWatchersIfKubernetesRanOnTheRestoredData(t *testing.T) 
 
 func TestRollbackRestartsKubernetesOnlyOnAWorkingEtcd(t *testing.T) {
 	plan := engine.Plan{Procedure: "rollback", Undoes: "r1", Afterwards: msg.M("rollback.afterwards"), Input: []byte("{}"), Basis: []byte("{}")}
-	look := func(state etcdops.ClusterState, next etcdops.Procedure) Look {
-		after := Look{Known: true, Facts: etcdops.Facts{Nodes: []etcdops.NodeFacts{{Node: "m1", APIServer: etcdops.APIServerUnit}}}}
+	look := func(state etcdops.ClusterState, next nodeops.Procedure) Look {
+		after := Look{Known: true, Facts: etcdops.Facts{Nodes: []nodeops.NodeFacts{{Node: "m1", APIServer: nodeops.APIServerUnit}}}}
 		after.Verdict.State, after.Verdict.Recommended.Procedure = state, next
 		return after
 	}
-	young := look(etcdops.ClusterHealthy, etcdops.ProcedureNone)
+	young := look(etcdops.ClusterHealthy, nodeops.ProcedureNone)
 	young.Verdict.Recommended.Unsafe, young.Verdict.Recommended.Why = true, msg.M("diagnosis.rec.younger")
 	for name, c := range map[string]struct {
 		after Look
 		want  []string
 	}{
-		"healthy":     {look(etcdops.ClusterHealthy, etcdops.ProcedureNone), []string{"advice.todo.restart"}},
-		"degraded":    {look(etcdops.ClusterDegraded, etcdops.ProcedureRejoin), []string{"advice.todo.restart", "report.todo.procedure"}},
-		"empty":       {look(etcdops.ClusterReplaced, etcdops.ProcedureRestore), []string{"report.todo.procedure", "rollback.todo.repair-first"}},
+		"healthy":     {look(etcdops.ClusterHealthy, nodeops.ProcedureNone), []string{"advice.todo.restart"}},
+		"degraded":    {look(etcdops.ClusterDegraded, nodeops.ProcedureRejoin), []string{"advice.todo.restart", "report.todo.procedure"}},
+		"empty":       {look(etcdops.ClusterReplaced, nodeops.ProcedureRestore), []string{"report.todo.procedure", "rollback.todo.repair-first"}},
 		"maybe empty": {young, []string{"diagnosis.rec.younger", "rollback.todo.later"}},
-		"no quorum":   {look(etcdops.ClusterQuorumLost, etcdops.ProcedureSalvage), []string{"report.todo.procedure", "rollback.todo.repair-first"}},
+		"no quorum":   {look(etcdops.ClusterQuorumLost, nodeops.ProcedureSalvage), []string{"report.todo.procedure", "rollback.todo.repair-first"}},
 		"not checked": {Look{}, []string{"report.todo.look", "rollback.todo.later", "restore.todo.watchers"}},
 	} {
 		var got []string

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -16,14 +16,14 @@ const maxNamedWorkers = 20
 // followUpTodo returns what Kubernetes needs after a restore. flags name the cluster on a command line.
 func followUpTodo(left workflows.FollowUp, flags string) []Todo {
 	var todo []Todo
-	command := strings.TrimSpace("novatui plan " + string(etcdops.ProcedurePostRestore) + " " + flags)
+	command := strings.TrimSpace("novatui plan " + string(nodeops.ProcedurePostRestore) + " " + flags)
 	if left.Offered {
 		text := msg.M("postrestore.todo.offer", "planes", left.ControlPlanes, "kubelets", left.Kubelets, "line", command)
-		todo = append(todo, Todo{Text: text, Procedure: etcdops.ProcedurePostRestore})
+		todo = append(todo, Todo{Text: text, Procedure: nodeops.ProcedurePostRestore})
 	}
 	if n := len(left.Stale); n > 0 {
 		text := msg.M("postrestore.todo.stale", "count", n, "line", command+" --delete-node "+strings.Join(left.Stale, ","))
-		todo = append(todo, Todo{Text: text, Procedure: etcdops.ProcedurePostRestore, StaleNodes: left.Stale})
+		todo = append(todo, Todo{Text: text, Procedure: nodeops.ProcedurePostRestore, StaleNodes: left.Stale})
 	}
 	if n := len(left.Workers); n > 0 {
 		named := left.Workers[:min(n, maxNamedWorkers)]

@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 )
 
@@ -25,7 +26,7 @@ func TestFollowUpTodo(t *testing.T) {
 			t.Errorf("%q is not in:\n%s", want, text)
 		}
 	}
-	if offer := todo[0]; offer.Procedure != etcdops.ProcedurePostRestore || len(offer.StaleNodes) > 0 {
+	if offer := todo[0]; offer.Procedure != nodeops.ProcedurePostRestore || len(offer.StaleNodes) > 0 {
 		t.Errorf("the offer must start a postrestore that deletes nothing: %+v", offer)
 	}
 	silent := etcdops.Verdict{Threats: []msg.Msg{msg.M("threat.node-silent")}}

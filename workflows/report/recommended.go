@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -16,7 +17,7 @@ import (
 func (r *Report) recommend(rec etcdops.Recommendation, flags string) Todo {
 	text := msg.M("report.todo.procedure", "why", rec.Why)
 	// The causes that fix-cause repairs are listed with their commands.
-	hasCommand := slices.Contains(workflows.Repairs(), string(rec.Procedure)) && rec.Procedure != etcdops.ProcedureFixCause
+	hasCommand := slices.Contains(workflows.Repairs(), string(rec.Procedure)) && rec.Procedure != nodeops.ProcedureFixCause
 	if hasCommand && r.Outcome == engine.OutcomeDone {
 		text.Args["line"] = strings.TrimSpace("novatui repair " + flags)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -113,7 +114,7 @@ type Change struct {
 // is what a rollback would take back.
 type Todo struct {
 	Text      msg.Msg           `json:"Text"`
-	Procedure etcdops.Procedure `json:"Procedure"`
+	Procedure nodeops.Procedure `json:"Procedure"`
 	Nodes     []string          `json:"Nodes"`
 	Run       string            `json:"Run,omitempty"`
 	// Commands do it, in this order.

@@ -6,13 +6,15 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 func TestRollbackSaysAsBeforeOnlyOfTheSameState(t *testing.T) {
 	var plan workflows.Opened
-	plan.Undoes, plan.Before.Undone = "r1", &workflows.Undone{}
+	plan.Undoes, plan.Before.Undone = "r1", &planning.Undone{}
 	for _, c := range []struct {
 		before, after etcdops.ClusterState
 		want          bool
@@ -37,7 +39,7 @@ func TestRollbackSaysAsBeforeOnlyOfTheSameState(t *testing.T) {
 func TestRollbackListsEachTaskOnceWithItsCommand(t *testing.T) {
 	plan := engine.Plan{Procedure: "rollback", Undoes: "r1", Afterwards: msg.M("rollback.afterwards"), Input: []byte("{}"), Basis: []byte(`{"verdict":{"state":"healthy"}}`)}
 	after := Look{Known: true, Verdict: etcdops.Verdict{State: etcdops.ClusterQuorumLost}}
-	after.Verdict.Recommended = etcdops.Recommendation{Procedure: etcdops.ProcedureSalvage, Nodes: []string{"m1"}, Why: msg.Raw("Salvage.")}
+	after.Verdict.Recommended = etcdops.Recommendation{Procedure: nodeops.ProcedureSalvage, Nodes: []string{"m1"}, Why: msg.Raw("Salvage.")}
 	for _, node := range []string{"m2", "m3"} {
 		after.Verdict.Causes = append(after.Verdict.Causes, etcdops.Cause{
 			ID: "already-bootstrapped", Node: node, Confidence: etcdops.Certain, Title: msg.Raw("data lost"),

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/live"
@@ -20,8 +20,8 @@ type API struct{ *Builder }
 func (sb API) Stop(nodes []string) []engine.Step {
 	return Each(nodes, func(node string) engine.Step {
 		s := sb.changePods(planning.StepAPIOff, node, sb.Host(node).Plane().HoldOff(sb.In.WatchersToStop()...),
-			func(api etcdops.ServiceFacts) bool { return api.Held && api.Down() },
-			func(watcher etcdops.ServiceFacts) bool { return watcher.Down() || watcher.TakenOff })
+			func(api nodeops.ServiceFacts) bool { return api.Held && api.Down() },
+			func(watcher nodeops.ServiceFacts) bool { return watcher.Down() || watcher.TakenOff })
 		if sb.In.WatchersToStop() == nil {
 			s.Why = msg.M("step.api-off.hinders")
 		}
@@ -32,16 +32,16 @@ func (sb API) Stop(nodes []string) []engine.Step {
 // Start starts the API servers again. The final step verifies that they are ready.
 func (sb API) Start(nodes []string) []engine.Step {
 	return Each(nodes, func(node string) engine.Step {
-		back := func(s etcdops.ServiceFacts) bool { return !s.Held && s.Running() }
+		back := func(s nodeops.ServiceFacts) bool { return !s.Held && s.Running() }
 		return sb.changePods("api-on", node, sb.Host(node).Plane().LetGo(sb.In.WatchersToStop()...), back,
-			func(s etcdops.ServiceFacts) bool { return back(s) || !s.Held && s.Down() })
+			func(s nodeops.ServiceFacts) bool { return back(s) || !s.Held && s.Down() })
 	})
 }
 
 // changePods runs a command until the API server of a node is as it should be, and what goes
 // with it too.
-func (sb API) changePods(id planning.StepKind, node string, change remote.Command, api, watcher func(etcdops.ServiceFacts) bool) engine.Step {
-	checks := []podCheck{sb.checkPod(node, etcdops.APIServerName, api)}
+func (sb API) changePods(id planning.StepKind, node string, change remote.Command, api, watcher func(nodeops.ServiceFacts) bool) engine.Step {
+	checks := []podCheck{sb.checkPod(node, nodeops.APIServerName, api)}
 	for _, name := range sb.In.WatchersToStop() {
 		checks = append(checks, sb.checkPod(node, name, watcher))
 	}
@@ -78,7 +78,7 @@ type podCheck struct {
 	ask  func(context.Context, *engine.Exec) (bool, error)
 }
 
-func (sb API) checkPod(node, name string, good func(etcdops.ServiceFacts) bool) podCheck {
+func (sb API) checkPod(node, name string, good func(nodeops.ServiceFacts) bool) podCheck {
 	show := Quiet(sb.Host(node).Plane().Show(name))
 	return podCheck{show, func(ctx context.Context, x *engine.Exec) (bool, error) {
 		r, err := x.Run(ctx, node, show)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/workflows/engine"
@@ -32,7 +33,7 @@ type Builder struct {
 func (sb *Builder) Err() error { return sb.err }
 
 // Host returns the command builders for a node, on planning-time facts.
-func (sb *Builder) Host(node string) etcdops.Host {
+func (sb *Builder) Host(node string) nodeops.Host {
 	h, err := sb.In.Facts.Host(node)
 	sb.Fail(err)
 	return h
@@ -42,8 +43,8 @@ func (sb *Builder) Host(node string) etcdops.Host {
 // explanation.
 func (sb *Builder) On(node string, c remote.Command, err error) engine.NodeCommand {
 	var said msg.Error
-	if errors.As(err, &said) && errors.Is(err, etcdops.ErrToolMissing) {
-		err = fmt.Errorf("%w: %w", etcdops.ErrToolMissing, msg.Error{Msg: msg.M("guard.tools.block", "node", node, "why", said.Msg)})
+	if errors.As(err, &said) && errors.Is(err, nodeops.ErrToolMissing) {
+		err = fmt.Errorf("%w: %w", nodeops.ErrToolMissing, msg.Error{Msg: msg.M("guard.tools.block", "node", node, "why", said.Msg)})
 	}
 	sb.Fail(err)
 	return engine.NodeCommand{Node: node, Command: c}
@@ -104,7 +105,7 @@ func OverridePhrase(id, cluster string) string { return id + " " + cluster }
 func addUninspected(in *planning.Input, id string, said guard.Result) guard.Result {
 	const newer = "newer-data-exists"
 	u := in.Verdict.Uninspected
-	disputed := in.Request.Procedure == etcdops.ProcedureRejoin &&
+	disputed := in.Request.Procedure == nodeops.ProcedureRejoin &&
 		slices.ContainsFunc(in.Request.Nodes, func(node string) bool { return slices.Contains(u.Disputed, node) })
 	switch {
 	case u.Question == "", id != newer && id != "restore-while-quorum":

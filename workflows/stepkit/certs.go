@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
@@ -21,7 +21,7 @@ type Certs struct{ *Builder }
 // on the node where the authority's key lies (etcdops.Facts.AuthorityFor finds it); the private
 // keys stay where they are. What was there is kept beside it under the plan's tag. etcd reads
 // its certificates anew for each connection, so that nothing has to be restarted for it.
-func (sb Certs) Issue(node string, s etcdops.CertSpec, signer string, a etcdops.AuthorityFacts) engine.Step {
+func (sb Certs) Issue(node string, s nodeops.CertSpec, signer string, a nodeops.AuthorityFacts) engine.Step {
 	h, tag := sb.Host(node), sb.In.Request.Tag
 	request, err := h.Certs().Request(s, tag)
 	return sb.AddSigning(sb.NewStep("cert", node, s), s, signer, a, []engine.NodeCommand{sb.On(node, request, err)}, func(certificate string) engine.NodeCommand {
@@ -32,7 +32,7 @@ func (sb Certs) Issue(node string, s etcdops.CertSpec, signer string, a etcdops.
 
 // AddSigning gives a step of NewStep its commands: request, whose last one writes the CSR, the signing, and place.
 func (sb Certs) AddSigning(
-	step engine.Step, s etcdops.CertSpec, signer string, a etcdops.AuthorityFacts, request []engine.NodeCommand, place func(certificate string) engine.NodeCommand,
+	step engine.Step, s nodeops.CertSpec, signer string, a nodeops.AuthorityFacts, request []engine.NodeCommand, place func(certificate string) engine.NodeCommand,
 ) engine.Step {
 	node, h, tag := step.Node, sb.Host(step.Node), sb.In.Request.Tag
 	slot, last := certSlot(node, s), len(request)-1
@@ -44,10 +44,10 @@ func (sb Certs) AddSigning(
 	step.Do = func(ctx context.Context, x *engine.Exec) error {
 		err := x.RunAll(ctx, request[:last])
 		if err == nil {
-			err = runAndKeep(ctx, x, request[last], step.Checks[1], "request-"+slot, etcdops.ReadRequest)
+			err = runAndKeep(ctx, x, request[last], step.Checks[1], "request-"+slot, nodeops.ReadRequest)
 		}
 		if err == nil {
-			err = runAndKeep(ctx, x, step.Commands[last+1], step.Checks[2], "cert-"+slot, etcdops.ReadCertificate)
+			err = runAndKeep(ctx, x, step.Commands[last+1], step.Checks[2], "cert-"+slot, nodeops.ReadCertificate)
 		}
 		if err == nil {
 			_, err = x.Run(ctx, node, step.Commands[last+2].Command)
@@ -75,7 +75,7 @@ func runAndKeep(ctx context.Context, x *engine.Exec, do, show engine.NodeCommand
 
 // NewStep returns a step without commands that is done when a certificate that fits s is in its place. id names the
 // step's texts.
-func (sb Certs) NewStep(id, node string, s etcdops.CertSpec) engine.Step {
+func (sb Certs) NewStep(id, node string, s nodeops.CertSpec) engine.Step {
 	show, err := sb.Host(node).Certs().Show(s)
 	show.Quiet = true
 	return engine.Step{
@@ -89,7 +89,7 @@ func (sb Certs) NewStep(id, node string, s etcdops.CertSpec) engine.Step {
 
 // certSlot returns the suffix of the slots for one certificate. It is a hash, because a node's name may have characters
 // that a slot's must not.
-func certSlot(node string, s etcdops.CertSpec) string {
+func certSlot(node string, s nodeops.CertSpec) string {
 	h := fnv.New64a()
 	fmt.Fprintf(h, "%q %q", node, s.Path) // a hash takes everything
 	return fmt.Sprintf("%s-%016x", s.Use, h.Sum64())
@@ -113,7 +113,7 @@ func (sb Certs) IssueForNewAddresses(nodes ...string) []engine.Step {
 }
 
 // ProbeCert returns a probe that runs show, a command of Certs.Show, and is done when the certificate is good.
-func ProbeCert(node string, s etcdops.CertSpec, show remote.Command, good func(etcdops.CertFacts) bool) func(context.Context, *engine.Exec) (engine.Probed, error) {
+func ProbeCert(node string, s nodeops.CertSpec, show remote.Command, good func(nodeops.CertFacts) bool) func(context.Context, *engine.Exec) (engine.Probed, error) {
 	return func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
 		r, err := x.Run(ctx, node, show)
 		return DoneIf(err == nil && good(s.ReadCert(r.Stdout)), err)

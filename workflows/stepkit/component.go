@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/workflows/engine"
@@ -48,7 +48,7 @@ func (sb Component) Restart(node, name string, files []string) engine.Step {
 	inspect := func(ctx context.Context, x *engine.Exec) (state processState, works bool, err error) {
 		out, err := x.Run(ctx, node, check)
 		state = processState(script.Answer(out.Stdout)["state"])
-		return state, state == stateCurrent && (name != etcdops.APIServerName || sb.mayBeReady(ctx, node)), err
+		return state, state == stateCurrent && (name != nodeops.APIServerName || sb.mayBeReady(ctx, node)), err
 	}
 	s := New("kube-reload", node, remote.Change, "name", name)
 	s.ID = planning.StepID(planning.StepKind("reload-"+name), node)

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -31,7 +31,7 @@ func (sb Data) MoveAside(node string) engine.Step {
 		),
 	}
 	for _, d := range h.StateDirs() {
-		paths = append(paths, d.Actual(), etcdops.AsidePath(d, sb.In.Request.Tag))
+		paths = append(paths, d.Actual(), nodeops.AsidePath(d, sb.In.Request.Tag))
 		move, err := h.MoveAside(d, sb.In.Request.Tag)
 		s.Commands = append(s.Commands, sb.On(node, move, err))
 	}
@@ -80,22 +80,22 @@ func (sb Data) MakeDir(node string) engine.Step {
 	})
 }
 
-func sameOwner(d etcdops.PathStat, o etcdops.Owner) bool {
+func sameOwner(d nodeops.PathStat, o nodeops.Owner) bool {
 	return d.Owner == o.User && d.Group == o.Group && strings.TrimLeft(d.Mode, "0") == strings.TrimLeft(o.Mode, "0")
 }
 
 // PathStats has what is at each of the paths that a node was asked about.
-type PathStats = map[string]etcdops.PathStat
+type PathStats = map[string]nodeops.PathStat
 
 // Stat returns the command that reports what is at some paths of a node, without their file system.
 func (sb *Builder) Stat(node string, paths ...string) engine.NodeCommand {
-	stat, err := etcdops.StatBriefly(paths...)
+	stat, err := nodeops.StatBriefly(paths...)
 	return sb.On(node, Quiet(stat), err)
 }
 
 // RunStat runs a command of Stat and parses its output.
 func RunStat(ctx context.Context, x *engine.Exec, stat engine.NodeCommand) (PathStats, error) {
-	return RunAndParse(ctx, x, stat.Node, stat.Command, etcdops.ParseStat, "inspecting the directories on")
+	return RunAndParse(ctx, x, stat.Node, stat.Command, nodeops.ParseStat, "inspecting the directories on")
 }
 
 // DoneWhen lets a step count as done by what lies at some paths of its node.

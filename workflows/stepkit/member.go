@@ -8,7 +8,8 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -22,14 +23,14 @@ type Member struct{ *Builder }
 
 // Remove takes the broken member out of the membership, asked through a
 // healthy one.
-func (sb Member) Remove(helper etcdops.NodeFacts, node string, m etcdops.Member) engine.Step {
+func (sb Member) Remove(helper nodeops.NodeFacts, node string, m nodeops.Member) engine.Step {
 	via, h := helper.Node, sb.Host(helper.Node)
 	remove, err := h.Etcdctl().MemberRemove(m.ID)
 	list, listErr := h.Etcdctl().MemberList()
 	list.Quiet = true
 	gone := func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
 		members, err := sb.listMembers(ctx, x, via, list)
-		return DoneIf(!slices.ContainsFunc(members, func(o etcdops.Member) bool { return o.ID == m.ID }), err)
+		return DoneIf(!slices.ContainsFunc(members, func(o nodeops.Member) bool { return o.ID == m.ID }), err)
 	}
 	return engine.Step{
 		ID: planning.StepID(planning.StepRemove, node), Node: via, Effect: remote.Destroy,
@@ -49,7 +50,7 @@ func (sb Member) Remove(helper etcdops.NodeFacts, node string, m etcdops.Member)
 // Add adds the member again under its old name and peer URLs. etcd
 // answers "unhealthy cluster" for some seconds after a removal; that is asked
 // again rather than called a failure (docs/dev/etcd.md, "Changing the members").
-func (sb Member) Add(helper etcdops.NodeFacts, node string) engine.Step {
+func (sb Member) Add(helper nodeops.NodeFacts, node string) engine.Step {
 	via, n := helper.Node, sb.In.Node(node)
 	h := sb.Host(via)
 	old, _ := sb.In.Facts.MemberOf(node)
@@ -110,7 +111,7 @@ func (sb Member) Add(helper etcdops.NodeFacts, node string) engine.Step {
 
 // Promote makes the caught-up learner a voter. etcd itself refuses while the
 // learner is not in sync with the leader.
-func (sb Member) Promote(helper etcdops.NodeFacts, node string) engine.Step {
+func (sb Member) Promote(helper nodeops.NodeFacts, node string) engine.Step {
 	via, h := helper.Node, sb.Host(helper.Node)
 	promotes := sb.promoteCommands(via, node)
 	list, listErr := h.Etcdctl().MemberList()
@@ -118,7 +119,7 @@ func (sb Member) Promote(helper etcdops.NodeFacts, node string) engine.Step {
 	voter := func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
 		members, err := sb.listMembers(ctx, x, via, list)
 		id, _ := x.Value(planning.SlotMember)
-		return DoneIf(slices.ContainsFunc(members, func(m etcdops.Member) bool { return m.ID == id && !m.Learner && !m.Unstarted() }), err)
+		return DoneIf(slices.ContainsFunc(members, func(m nodeops.Member) bool { return m.ID == id && !m.Learner && !m.Unstarted() }), err)
 	}
 	return engine.Step{
 		ID: planning.StepID(planning.StepPromote, node), Node: via, Effect: remote.Change,
@@ -165,7 +166,7 @@ func (sb Member) promoteCommands(via, learner string) promoteChoices {
 	choices := promoteChoices{byMember: map[string]engine.NodeCommand{}}
 	for _, m := range sb.In.Facts.Members {
 		n := sb.In.Node(m.Node)
-		_, noTool := etcdops.Host{Facts: n}.Tool("etcdctl")
+		_, noTool := nodeops.Host{Facts: n}.Tool("etcdctl")
 		switch {
 		case m.Node == learner || m.Learner || len(m.ClientURLs) == 0 || slices.Contains(sb.In.Gone(), m.Node):
 			continue
@@ -197,13 +198,13 @@ func (sb Member) choosePromote(ctx context.Context, choices promoteChoices) (c e
 }
 
 // UpdateAddress sets a member's peer URLs to the new address of its machine.
-func (sb Member) UpdateAddress(helper etcdops.NodeFacts, node string) engine.Step {
+func (sb Member) UpdateAddress(helper nodeops.NodeFacts, node string) engine.Step {
 	m, _ := sb.In.Facts.MemberOf(node)
-	return sb.SetPeerURLs(planning.StepAddress, helper, node, m, etcdops.Readdress(m.PeerURLs, sb.In.Moves()))
+	return sb.SetPeerURLs(planning.StepAddress, helper, node, m, etcdconf.Readdress(m.PeerURLs, sb.In.Moves()))
 }
 
 // SetPeerURLs sets the peer URLs of a member, through a healthy one.
-func (sb Member) SetPeerURLs(kind planning.StepKind, helper etcdops.NodeFacts, node string, m etcdops.Member, urls []string) engine.Step {
+func (sb Member) SetPeerURLs(kind planning.StepKind, helper nodeops.NodeFacts, node string, m nodeops.Member, urls []string) engine.Step {
 	via, h := helper.Node, sb.Host(helper.Node)
 	update, err := h.Etcdctl().MemberUpdate(m.ID, urls)
 	list, listErr := h.Etcdctl().MemberList()
@@ -217,7 +218,7 @@ func (sb Member) SetPeerURLs(kind planning.StepKind, helper etcdops.NodeFacts, n
 		Guards:   sb.GuardIdentity(node),
 		Probe: func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
 			members, err := sb.listMembers(ctx, x, via, list)
-			return DoneIf(slices.ContainsFunc(members, func(o etcdops.Member) bool {
+			return DoneIf(slices.ContainsFunc(members, func(o nodeops.Member) bool {
 				return o.ID == m.ID && slices.Equal(same(o.PeerURLs), same(urls))
 			}), err)
 		},
@@ -227,13 +228,13 @@ func (sb Member) SetPeerURLs(kind planning.StepKind, helper etcdops.NodeFacts, n
 // Disarm clears the alarm of a member that was replaced. etcd keeps it under the old
 // id, and refuses requests to the whole cluster because of it (etcd documentation,
 // "Data corruption": disarm once the member is replaced).
-func (sb Member) Disarm(helper etcdops.NodeFacts) engine.Step {
+func (sb Member) Disarm(helper nodeops.NodeFacts) engine.Step {
 	via, h := helper.Node, sb.Host(helper.Node)
 	disarm, err := h.Etcdctl().AlarmDisarm()
 	list, listErr := h.Etcdctl().AlarmList()
 	list.Quiet = true
 	silent := func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
-		alarms, err := RunAndParse(ctx, x, via, list, etcdops.ParseAlarmList, "reading the alarms from")
+		alarms, err := RunAndParse(ctx, x, via, list, nodeops.ParseAlarmList, "reading the alarms from")
 		return DoneIf(alarms == 0, err)
 	}
 	return engine.Step{
@@ -246,12 +247,12 @@ func (sb Member) Disarm(helper etcdops.NodeFacts) engine.Step {
 }
 
 // listMembers asks for the membership, confirmed by quorum.
-func (sb Member) listMembers(ctx context.Context, x *engine.Exec, via string, list remote.Command) ([]etcdops.Member, error) {
+func (sb Member) listMembers(ctx context.Context, x *engine.Exec, via string, list remote.Command) ([]nodeops.Member, error) {
 	r, err := x.Run(ctx, via, list)
 	if err != nil {
 		return nil, sb.explainNoQuorum(ctx, err)
 	}
-	members, err := etcdops.ParseMemberList(r.Stdout)
+	members, err := nodeops.ParseMemberList(r.Stdout)
 	if err != nil {
 		return nil, fmt.Errorf("reading the member list from %s: %w", via, err)
 	}
@@ -293,7 +294,7 @@ func isTransient(r remote.Result) bool {
 
 // initialCluster returns the ETCD_INITIAL_CLUSTER that member add answers: every
 // member by name and peer URLs, the unstarted one under its future name.
-func initialCluster(members []etcdops.Member, joining etcdops.NodeFacts) string {
+func initialCluster(members []nodeops.Member, joining nodeops.NodeFacts) string {
 	var parts []string
 	for _, m := range members {
 		name := m.Name

@@ -10,6 +10,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/live"
@@ -35,7 +36,7 @@ const (
 )
 
 // Master returns the command builders of the master that runs oc.
-func (sb Operator) Master() etcdops.OpenShift { return sb.Host(sb.Via).OpenShift() }
+func (sb Operator) Master() nodeops.OpenShift { return sb.Host(sb.Via).OpenShift() }
 
 // readKubernetes reads what Kubernetes and the operators have written. It waits for a member that a rollout restarts.
 func (sb Operator) readKubernetes(ctx context.Context, x *engine.Exec) (k etcdops.KubernetesFacts, err error) {
@@ -134,7 +135,7 @@ func (sb Operator) DeleteSecrets(node string) engine.Step {
 	member, planned := sb.In.Label(node), query.LastRevision(sb.In.Facts)
 	c, err := sb.Master().DeleteSecrets(member)
 	return sb.Request(New("secrets", node, remote.Change), sb.On(sb.Via, c, err), func(k etcdops.KubernetesFacts) bool {
-		return !slices.ContainsFunc(etcdops.SecretsOf(member), func(name string) bool {
+		return !slices.ContainsFunc(nodeops.SecretsOf(member), func(name string) bool {
 			made, there := k.Operators.Secrets[name]
 			return there && made <= planned
 		})
@@ -175,7 +176,7 @@ func (sb Operator) AwaitRollout(part string, members ...string) engine.Step {
 		}
 		err := x.Refresh(ctx)
 		f, _ := sb.Live.Latest()
-		return err == nil && !slices.ContainsFunc(query.Nodes(f, members), func(n etcdops.NodeFacts) bool { return !n.Endpoint.Healthy || n.Endpoint.Learner })
+		return err == nil && !slices.ContainsFunc(query.Nodes(f, members), func(n nodeops.NodeFacts) bool { return !n.Endpoint.Healthy || n.Endpoint.Learner })
 	})
 }
 
@@ -222,7 +223,7 @@ func (sb Operator) BeforeDefrag(node string, first bool) []engine.Step {
 		since := time.Now()
 		return live.Poll(ctx, x, apiLimit, operatorEvery, msg.M("openshift.wait.rest"), func(ctx context.Context) (bool, error) {
 			f, err := sb.Live.Status(ctx)
-			if slices.ContainsFunc(query.Nodes(f, query.MemberNodes(sb.In.Facts)), func(n etcdops.NodeFacts) bool { return !n.Endpoint.Healthy }) {
+			if slices.ContainsFunc(query.Nodes(f, query.MemberNodes(sb.In.Facts)), func(n nodeops.NodeFacts) bool { return !n.Endpoint.Healthy }) {
 				since = time.Now()
 			}
 			return time.Since(since) >= DefragRest, err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/live"
@@ -112,10 +113,10 @@ func verifyOperators(in *planning.Input, o etcdops.OperatorFacts, givenUp []stri
 		lack = msg.M("proof.operators.guard-off")
 	case len(left) > 0:
 		lack = msg.M("proof.operators.unsettled", "operators", left)
-	case !o.Rollouts[etcdops.PartEtcd].Done:
-		lack = msg.M("proof.operators.unsettled", "operators", []string{etcdops.PartEtcd})
+	case !o.Rollouts[nodeops.PartEtcd].Done:
+		lack = msg.M("proof.operators.unsettled", "operators", []string{nodeops.PartEtcd})
 	case len(u.before) > 0:
 		return []verify.Proof{verify.Skip(verify.New("operators", lack, lack, nil), msg.M(verify.OperatorsLeft, "operators", u.before))}
 	}
-	return []verify.Proof{verify.New("operators", msg.M("proof.operators.detail", "revision", o.Rollouts[etcdops.PartEtcd].Latest), lack, nil)}
+	return []verify.Proof{verify.New("operators", msg.M("proof.operators.detail", "revision", o.Rollouts[nodeops.PartEtcd].Latest), lack, nil)}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -37,7 +38,7 @@ var ErrCrashed = errors.New("etcd keeps exiting")
 // crashError is ErrCrashed with where and how, in the reader's language.
 type crashError struct{ said msg.Msg }
 
-func newCrashError(node string, u etcdops.ServiceFacts) error {
+func newCrashError(node string, u nodeops.ServiceFacts) error {
 	return &crashError{msg.M("wait.crashed", "node", node, "result", u.Result, "restarts", u.Restarts, "exit", u.ExitStatus)}
 }
 
@@ -126,14 +127,14 @@ func (sb Service) startStep(id planning.StepKind, node string, start []remote.Co
 // WaitStarted waits until the service has a process. That it is healthy is proved by a
 // step of its own.
 func (sb Service) WaitStarted(ctx context.Context, x *engine.Exec, node string, show remote.Command) error {
-	var last etcdops.ServiceFacts
+	var last nodeops.ServiceFacts
 	err := live.Poll(ctx, x, UnitLimit, live.PollInterval, msg.M("wait.unit", "node", node), func(ctx context.Context) (bool, error) {
 		now, err := sb.ReadState(ctx, x, node, show)
 		if err != nil {
 			return false, err
 		}
 		last = now
-		if now.State == etcdops.ServiceFailed {
+		if now.State == nodeops.ServiceFailed {
 			return false, newCrashError(node, now)
 		}
 		return IsStarted(now), nil
@@ -147,13 +148,13 @@ func (sb Service) WaitStarted(ctx context.Context, x *engine.Exec, node string, 
 }
 
 // IsStarted reports whether the service has a process that is not on its way out.
-func IsStarted(s etcdops.ServiceFacts) bool { return s.MainPID > 0 && s.Up() }
+func IsStarted(s nodeops.ServiceFacts) bool { return s.MainPID > 0 && s.Up() }
 
 // ReadState asks for the state of a node's service.
-func (sb Service) ReadState(ctx context.Context, x *engine.Exec, node string, show remote.Command) (etcdops.ServiceFacts, error) {
+func (sb Service) ReadState(ctx context.Context, x *engine.Exec, node string, show remote.Command) (nodeops.ServiceFacts, error) {
 	r, err := x.Run(ctx, node, show)
 	if err != nil {
-		return etcdops.ServiceFacts{}, err
+		return nodeops.ServiceFacts{}, err
 	}
 	s := sb.Host(node).Service().Read(r.Stdout)
 	if !s.Seen() {
@@ -167,7 +168,7 @@ func (sb Service) ReadState(ctx context.Context, x *engine.Exec, node string, sh
 func (sb Service) WaitHealthy(node string) engine.Step {
 	// The limit is part of the plan's hash, so it cannot depend on a database that may grow.
 	limit := max(HealthyLimit, etcdops.AllowForColdRead(sb.In.SnapshotBytes()))
-	return sb.waitForNewConfig(sb.waitStep(planning.StepWait, node, limit, func(n etcdops.NodeFacts, f etcdops.Facts) bool {
+	return sb.waitForNewConfig(sb.waitStep(planning.StepWait, node, limit, func(n nodeops.NodeFacts, f etcdops.Facts) bool {
 		return n.Endpoint.Healthy && query.Lag(f, n) <= query.MaxLag
 	}))
 }
@@ -197,12 +198,12 @@ func (sb Service) waitForNewConfig(s engine.Step) engine.Step {
 // WaitCaughtUp waits until the new member answers and has nearly all of the
 // leader's log; a learner is never "healthy" in etcd's terms.
 func (sb Service) WaitCaughtUp(node string) engine.Step {
-	return sb.waitForNewConfig(sb.waitStep(planning.StepCaughtUp, node, joinLimit, func(n etcdops.NodeFacts, f etcdops.Facts) bool {
+	return sb.waitForNewConfig(sb.waitStep(planning.StepCaughtUp, node, joinLimit, func(n nodeops.NodeFacts, f etcdops.Facts) bool {
 		return n.Endpoint.Answers && n.Endpoint.LeaderID != "" && query.Lag(f, n) <= query.MaxLag
 	}))
 }
 
-func (sb Service) waitStep(id planning.StepKind, node string, limit time.Duration, good func(etcdops.NodeFacts, etcdops.Facts) bool) engine.Step {
+func (sb Service) waitStep(id planning.StepKind, node string, limit time.Duration, good func(nodeops.NodeFacts, etcdops.Facts) bool) engine.Step {
 	journal := sb.Host(node).Service().Follow(0, limit)
 	label := sb.In.Label(node)
 	return engine.Step{
@@ -219,7 +220,7 @@ func (sb Service) waitStep(id planning.StepKind, node string, limit time.Duratio
 	}
 }
 
-func (sb Service) pollMember(ctx context.Context, x *engine.Exec, node string, what msg.Msg, good func(etcdops.NodeFacts, etcdops.Facts) bool) error {
+func (sb Service) pollMember(ctx context.Context, x *engine.Exec, node string, what msg.Msg, good func(nodeops.NodeFacts, etcdops.Facts) bool) error {
 	before, since := -1, time.Now()
 	return x.Poll(ctx, live.WatchInterval, what, func(ctx context.Context) (bool, error) {
 		f, err := sb.Live.Watch(ctx, since)
@@ -233,7 +234,7 @@ func (sb Service) pollMember(ctx context.Context, x *engine.Exec, node string, w
 		if before < 0 {
 			before = n.Service.Restarts
 		}
-		if n.Service.State == etcdops.ServiceFailed || n.Service.Restarts-before >= tooManyRestarts {
+		if n.Service.State == nodeops.ServiceFailed || n.Service.Restarts-before >= tooManyRestarts {
 			return false, cmp.Or(query.CheckDiskSpace(f, node), newCrashError(node, n.Service))
 		}
 		return good(n, f), nil

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
@@ -22,16 +22,16 @@ const (
 )
 
 // NewPending returns the snapshot that the run saves on a node. Slots stand for its checksums until then.
-func NewPending(in *planning.Input, node string) etcdops.Snapshot {
-	return etcdops.Snapshot{Node: node, Path: in.SnapshotPath(node), SHA256: pendingSum, ContentSHA256: pendingSum}
+func NewPending(in *planning.Input, node string) nodeops.Snapshot {
+	return nodeops.Snapshot{Node: node, Path: in.SnapshotPath(node), SHA256: pendingSum, ContentSHA256: pendingSum}
 }
 
 // IsPending reports whether a snapshot is inspected by the run, and was not by the plan.
-func IsPending(b etcdops.Snapshot) bool { return b.SHA256 == pendingSum }
+func IsPending(b nodeops.Snapshot) bool { return b.SHA256 == pendingSum }
 
 // toPacked returns an archive as the argument of Host.Unpack.
-func toPacked(b etcdops.Snapshot, arrives bool) etcdops.Packed {
-	return etcdops.Packed{
+func toPacked(b nodeops.Snapshot, arrives bool) nodeops.Packed {
+	return nodeops.Packed{
 		Path: b.File(), Member: b.Member, Arrives: arrives, Packing: b.Packing, SizeBytes: b.SizeBytes,
 		MaxBytes: max(b.ContentBytes+1<<20, 1), SHA256: b.ContentSHA256,
 	}
@@ -53,7 +53,7 @@ func (sb Snapshot) SaveWith(node string, commands ...engine.NodeCommand) engine.
 	mkdir, mkErr := h.MakeRunDir(sb.In.Request.Tag)
 	commands = append([]engine.NodeCommand{sb.On(node, mkdir, mkErr)}, commands...)
 	stat := sb.Stat(node, file)
-	check, checkErr := etcdops.HashSnapshot(file)
+	check, checkErr := nodeops.HashSnapshot(file)
 	status, statusErr := h.SnapshotStatus(file)
 	saved := func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
 		found, err := RunStat(ctx, x, stat)
@@ -74,14 +74,14 @@ func (sb Snapshot) SaveWith(node string, commands ...engine.NodeCommand) engine.
 // CheckAndRecord checks a plain snapshot's hash and fills the slots. A
 // wrong hash is an error: etcdutl snapshot status would not notice it.
 func (sb Snapshot) CheckAndRecord(ctx context.Context, x *engine.Exec, node string, check, status remote.Command) error {
-	c, err := RunAndParse(ctx, x, node, check, etcdops.ParseCheckSnapshot, "reading the snapshot verification result on")
+	c, err := RunAndParse(ctx, x, node, check, nodeops.ParseCheckSnapshot, "reading the snapshot verification result on")
 	if err != nil {
 		return err
 	}
-	if c.Hash == etcdops.HashBad {
+	if c.Hash == nodeops.HashBad {
 		return msg.Error{Msg: msg.M("snapshot.damaged", "node", node)}
 	}
-	st, err := RunAndParse(ctx, x, node, status, etcdops.ParseSnapshotStatus, "reading the status of the snapshot on")
+	st, err := RunAndParse(ctx, x, node, status, nodeops.ParseSnapshotStatus, "reading the status of the snapshot on")
 	if err != nil {
 		return err
 	}
@@ -109,7 +109,7 @@ func (sb Snapshot) CopyToSecondNode(from, repaired string) []engine.Step {
 // tool read are the same too, and nobody has to read a gigabyte for them again.
 // A plain database is used where it lies. An archive is unpacked into the run
 // folder there, and compared while it is restored.
-func (sb Snapshot) Verify(b etcdops.Snapshot) engine.Step {
+func (sb Snapshot) Verify(b nodeops.Snapshot) engine.Step {
 	h, db := sb.Host(b.Node), sb.DatabasePath(b, b.Node)
 	sum, sumErr := h.FileSHA256(db)
 	s := engine.Step{
@@ -138,7 +138,7 @@ func (sb Snapshot) Verify(b etcdops.Snapshot) engine.Step {
 }
 
 // recordSnapshot fills the slots of a snapshot that the plan inspected.
-func recordSnapshot(x *engine.Exec, s etcdops.Snapshot) error {
+func recordSnapshot(x *engine.Exec, s nodeops.Snapshot) error {
 	return SetAll(x, map[string]string{
 		planning.SlotSum: s.ContentSHA256, planning.SlotSize: strconv.FormatInt(s.ContentBytes, 10),
 		planning.SlotRevision: strconv.FormatInt(s.Revision, 10), planning.SlotKeys: strconv.FormatInt(s.TotalKeys, 10),
@@ -149,7 +149,7 @@ func recordSnapshot(x *engine.Exec, s etcdops.Snapshot) error {
 // It is compared: what an earlier try left need not have reached the disk when
 // the power failed. One that is another is unpacked again; the script renames it
 // first.
-func (sb Snapshot) probeUnpacked(b etcdops.Snapshot, stat engine.NodeCommand, sum remote.Command) func(context.Context, *engine.Exec) (engine.Probed, error) {
+func (sb Snapshot) probeUnpacked(b nodeops.Snapshot, stat engine.NodeCommand, sum remote.Command) func(context.Context, *engine.Exec) (engine.Probed, error) {
 	file := sb.DatabasePath(b, stat.Node)
 	return func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
 		found, err := RunStat(ctx, x, stat)
@@ -167,7 +167,7 @@ func (sb Snapshot) probeUnpacked(b etcdops.Snapshot, stat engine.NodeCommand, su
 // verifyUnpacked verifies an unpacking of this moment: the whole archive was read,
 // and the file has the right size. Its content is compared where it is used, see
 // restoreBeside.
-func (sb Snapshot) verifyUnpacked(b etcdops.Snapshot, stat engine.NodeCommand) func(context.Context, *engine.Exec) error {
+func (sb Snapshot) verifyUnpacked(b nodeops.Snapshot, stat engine.NodeCommand) func(context.Context, *engine.Exec) error {
 	file := sb.DatabasePath(b, stat.Node)
 	return func(ctx context.Context, x *engine.Exec) error {
 		if err := checkSize(ctx, x, stat, file, b.ContentBytes); err != nil {
@@ -186,7 +186,7 @@ func checkSize(ctx context.Context, x *engine.Exec, stat engine.NodeCommand, fil
 }
 
 // DatabasePath returns where the plain database of a snapshot lies, or will lie, on a node.
-func (sb Snapshot) DatabasePath(b etcdops.Snapshot, node string) string {
+func (sb Snapshot) DatabasePath(b nodeops.Snapshot, node string) string {
 	if node == b.Node && !b.Archive {
 		return b.File()
 	}
@@ -197,7 +197,7 @@ func (sb Snapshot) DatabasePath(b etcdops.Snapshot, node string) string {
 // snapshot, intact, copied from its node through this machine. A plain one is
 // compared by sha256. An archive is unpacked while it arrives, and not kept
 // there; what came of it is compared while it is restored.
-func (sb Snapshot) Fetch(b etcdops.Snapshot, node string) engine.Step {
+func (sb Snapshot) Fetch(b nodeops.Snapshot, node string) engine.Step {
 	src, h := sb.Host(b.Node), sb.Host(node)
 	dest := sb.In.SnapshotPath(node)
 	mkdir, mkErr := h.MakeRunDir(sb.In.Request.Tag)
@@ -241,7 +241,7 @@ func (sb Snapshot) Fetch(b etcdops.Snapshot, node string) engine.Step {
 
 // checkSum checks a copy on another node: with the sha256 of a snapshot that
 // was inspected, it is that snapshot.
-func checkSum(ctx context.Context, x *engine.Exec, node, file string, b etcdops.Snapshot, sum remote.Command) error {
+func checkSum(ctx context.Context, x *engine.Exec, node, file string, b nodeops.Snapshot, sum remote.Command) error {
 	want := b.ContentSHA256
 	if IsPending(b) {
 		want, _ = x.Value(planning.SlotSum)
@@ -255,12 +255,12 @@ func checkSum(ctx context.Context, x *engine.Exec, node, file string, b etcdops.
 
 // readSum asks for the sha256 of a file; empty when it is not there.
 func readSum(ctx context.Context, x *engine.Exec, node, file string, sum remote.Command) (string, error) {
-	sums, err := RunAndParse(ctx, x, node, sum, etcdops.ParseSums, "reading the checksum of the snapshot on")
+	sums, err := RunAndParse(ctx, x, node, sum, nodeops.ParseSums, "reading the checksum of the snapshot on")
 	return sums[file].SHA256, err
 }
 
 // formatSize returns the size of a snapshot's file as a command's argument.
-func formatSize(b etcdops.Snapshot) string {
+func formatSize(b nodeops.Snapshot) string {
 	if IsPending(b) {
 		return pendingSize
 	}
@@ -268,7 +268,7 @@ func formatSize(b etcdops.Snapshot) string {
 }
 
 // resolveSize returns how many bytes will be copied, or 0 if that is unknown.
-func resolveSize(x *engine.Exec, b etcdops.Snapshot) int64 {
+func resolveSize(x *engine.Exec, b nodeops.Snapshot) int64 {
 	if !IsPending(b) {
 		return b.SizeBytes
 	}
@@ -282,7 +282,7 @@ func (sb Snapshot) UploadAgent(node string) engine.Step {
 	h := sb.Host(node)
 	probe, put := h.BringTool()
 	// ready gives the program its names, and asks a node for it.
-	ready := func(ctx context.Context, x *engine.Exec) (engine.Probed, etcdops.ProgramFacts, error) {
+	ready := func(ctx context.Context, x *engine.Exec) (engine.Probed, nodeops.ProgramFacts, error) {
 		_, own, err := h.ChooseAgent(ctx, sb.Live.Source.OwnProgram())
 		if err == nil {
 			err = SetAll(x, own.Slots())

@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/guardtest"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
@@ -42,7 +43,7 @@ func TestWaitForOperators(t *testing.T) {
 				t.Errorf("%s, after %v: ends %t, %v", name, idle, ends, err)
 			}
 		}
-		c.now.Seen, c.now.Rollouts = true, map[string]etcdops.Rollout{etcdops.PartEtcd: {Done: true}}
+		c.now.Seen, c.now.Rollouts = true, map[string]etcdops.Rollout{nodeops.PartEtcd: {Done: true}}
 		if proofs := verifyOperators(in, c.now, nil); c.proof == verify.Unproved && proofs[0].Result != verify.Disproved {
 			t.Errorf("%s: an operator that had recovered is not waited for: %+v", name, proofs)
 		}
@@ -73,7 +74,7 @@ func TestUninspectedAmendsResults(t *testing.T) {
 		"quorum passes":             {quorum, true, true, guard.Pass(own), guard.Pass(own)},
 		"another guard":             {"space", true, true, guard.Block(own), guard.Block(own)},
 	} {
-		in := planning.NewInput(planning.Stored{}, planning.Request{Procedure: etcdops.ProcedureRejoin, Nodes: []string{"master-2"}})
+		in := planning.NewInput(planning.Stored{}, planning.Request{Procedure: nodeops.ProcedureRejoin, Nodes: []string{"master-2"}})
 		u := &in.Verdict.Uninspected
 		u.Question, u.Note = "other", note
 		if test.newerMember {

@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
@@ -27,7 +27,7 @@ func (sb Snapshot) UploadFile(kind planning.StepKind, file engine.LocalFile, nod
 }
 
 // Upload is Fetch for a snapshot on this machine.
-func (sb Snapshot) Upload(b etcdops.Snapshot, node string) engine.Step {
+func (sb Snapshot) Upload(b nodeops.Snapshot, node string) engine.Step {
 	const kind = "upload"
 	h, dest := sb.Host(node), sb.In.SnapshotPath(node)
 	file := engine.LocalFile{Path: b.File(), SizeBytes: b.SizeBytes, SHA256: b.SHA256}

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
@@ -27,10 +28,10 @@ func Cluster(in *planning.Input, f etcdops.Facts, v etcdops.Verdict, expected []
 	if len(expected) > 1 { // one member has nobody to be compared with
 		proofs = slices.Insert(proofs, 3, verifyHash(f, expected))
 	}
-	if in.Request.Procedure == etcdops.ProcedureRenew && len(query.Renewals(in.Facts, in.Request.Nodes)) > 0 {
+	if in.Request.Procedure == nodeops.ProcedureRenew && len(query.Renewals(in.Facts, in.Request.Nodes)) > 0 {
 		proofs = append(proofs, verifyCerts(in, f))
 	}
-	if in.Request.Procedure == etcdops.ProcedureRemove {
+	if in.Request.Procedure == nodeops.ProcedureRemove {
 		proofs = append(proofs, verifyRemoved(in, f, v))
 	}
 	if node := findForcedNode(f); node != "" {
@@ -65,7 +66,7 @@ func verifyMembers(in *planning.Input, f etcdops.Facts, v etcdops.Verdict, expec
 			lack = missing
 		}
 		m, _ := v.MemberOn(node)
-		said := msg.M("proof.line.member", "member", name, "state", msg.M("state."+string(cmp.Or(m.State, etcdops.StateUnknown))))
+		said := msg.M("proof.line.member", "member", name, "state", msg.M("state."+string(cmp.Or(m.State, nodeops.StateUnknown))))
 		if e.HealthError != "" {
 			said = msg.M("proof.line.member-error", "what", said, "error", remote.OneLine(e.HealthError))
 		}
@@ -89,7 +90,7 @@ func verifyMembers(in *planning.Input, f etcdops.Facts, v etcdops.Verdict, expec
 func OthersDown(v etcdops.Verdict, expected []string) []string {
 	var names []string
 	for _, m := range v.Members {
-		if !m.Healthy && !slices.Contains(expected, m.Node) && m.State != etcdops.StateNoEtcd {
+		if !m.Healthy && !slices.Contains(expected, m.Node) && m.State != nodeops.StateNoEtcd {
 			names = append(names, remote.Clean(cmp.Or(m.Member.Name, m.Node, m.Member.ID)))
 		}
 	}
@@ -136,7 +137,7 @@ func MemberListsAgree(f etcdops.Facts, expected []string) bool {
 
 // verifyLeader verifies that the members follow one leader.
 func verifyLeader(f etcdops.Facts, expected []string) Proof {
-	id, p := verifySame(f, expected, "leader", func(e etcdops.EndpointFacts) string { return e.LeaderID },
+	id, p := verifySame(f, expected, "leader", func(e nodeops.EndpointFacts) string { return e.LeaderID },
 		func([]string) msg.Msg { return msg.M("proof.two-leaders") })
 	if p.Result != Proved {
 		return p
@@ -154,14 +155,14 @@ func verifyLeader(f etcdops.Facts, expected []string) Proof {
 
 // verifyClusterID verifies that the members report one cluster ID.
 func verifyClusterID(f etcdops.Facts, expected []string) Proof {
-	_, p := verifySame(f, expected, "cluster", func(e etcdops.EndpointFacts) string { return e.ClusterID },
+	_, p := verifySame(f, expected, "cluster", func(e nodeops.EndpointFacts) string { return e.ClusterID },
 		func(ids []string) msg.Msg { return msg.M("proof.two-clusters", "ids", ids) })
 	return p
 }
 
 // verifyHash verifies that the members' data have one hash.
 func verifyHash(f etcdops.Facts, expected []string) Proof {
-	hash, p := verifySame(f, expected, "hash", func(e etcdops.EndpointFacts) string { return e.Hash },
+	hash, p := verifySame(f, expected, "hash", func(e nodeops.EndpointFacts) string { return e.Hash },
 		func(hashes []string) msg.Msg {
 			return msg.M("proof.hash-differs", "revision", f.HashRevision, "hashes", hashes)
 		})
@@ -181,7 +182,7 @@ func explainDenied(f etcdops.Facts) msg.Msg {
 
 // verifySame verifies that all expected members report the same value. One that reports none leaves it unproved,
 // unless the others differ already.
-func verifySame(f etcdops.Facts, expected []string, id string, value func(etcdops.EndpointFacts) string, differ func(answers []string) msg.Msg) (answer string, p Proof) {
+func verifySame(f etcdops.Facts, expected []string, id string, value func(nodeops.EndpointFacts) string, differ func(answers []string) msg.Msg) (answer string, p Proof) {
 	var answers []string
 	var evidence []msg.Msg
 	for _, node := range expected {
@@ -243,7 +244,7 @@ func verifyAlarms(in *planning.Input, f etcdops.Facts, expected []string) Proof 
 		}
 		for _, a := range said {
 			evidence = append(evidence, quoteOutput(n.Node, a))
-			if in.Request.Procedure != etcdops.ProcedureDefrag && strings.HasSuffix(a, etcdops.AlarmNoSpace) {
+			if in.Request.Procedure != nodeops.ProcedureDefrag && strings.HasSuffix(a, etcdops.AlarmNoSpace) {
 				full = n.Node
 				continue
 			}
@@ -289,7 +290,7 @@ func verifyCerts(in *planning.Input, f etcdops.Facts) Proof {
 	lack, evidence := msg.Msg{}, []msg.Msg{}
 	for _, r := range query.Renewals(in.Facts, in.Request.Nodes) {
 		n, _ := f.NodeByName(r.Node)
-		i := slices.IndexFunc(n.Certs, func(c etcdops.CertFacts) bool { return c.Path == r.Spec.Path })
+		i := slices.IndexFunc(n.Certs, func(c nodeops.CertFacts) bool { return c.Path == r.Spec.Path })
 		stillWrong := r.Reissued && slices.ContainsFunc(pki.FindFaults(f, n), func(fault pki.Fault) bool { return fault.Cert.Path == r.Spec.Path })
 		if i < 0 || stillWrong || !n.Certs[i].NotAfter.After(r.Spec.After) {
 			if lack.Zero() {
@@ -311,7 +312,7 @@ func verifyCerts(in *planning.Input, f etcdops.Facts) Proof {
 func verifyRemoved(in *planning.Input, f etcdops.Facts, v etcdops.Verdict) Proof {
 	lost, lack := in.GoneMembers(), msg.Msg{}
 	for _, m := range lost {
-		if slices.ContainsFunc(f.Members, func(o etcdops.Member) bool { return o.ID == m.ID }) {
+		if slices.ContainsFunc(f.Members, func(o nodeops.Member) bool { return o.ID == m.ID }) {
 			lack = msg.M("proof.removed.still", "member", query.MemberLabel(m))
 		}
 	}

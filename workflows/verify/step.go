@@ -11,6 +11,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/live"
@@ -107,7 +108,7 @@ var errBrokenData = errors.New("a member keeps exiting because of its data")
 func (e *progress) isHopeless(v etcdops.Verdict) bool {
 	isBroken := func(c etcdops.Cause) bool {
 		m, _ := v.MemberOn(c.Node)
-		return c.Data && c.Confidence == etcdops.Certain && m.State == etcdops.StateFailed && slices.Contains(e.expected, c.Node)
+		return c.Data && c.Confidence == etcdops.Certain && m.State == nodeops.StateFailed && slices.Contains(e.expected, c.Node)
 	}
 	if !slices.ContainsFunc(v.Causes, isBroken) {
 		e.brokenSince = time.Time{}
@@ -271,7 +272,7 @@ func verifyAPI(f etcdops.Facts, nodes []string) Proof {
 
 // verifyWrites verifies that each of the Kubernetes API servers has written into etcd since a revision.
 func verifyWrites(f etcdops.Facts, k etcdops.KubernetesFacts, nodes []string, since int64) Proof {
-	facts := slices.DeleteFunc(slices.Clone(f.Nodes), func(n etcdops.NodeFacts) bool { return !slices.Contains(nodes, n.Node) })
+	facts := slices.DeleteFunc(slices.Clone(f.Nodes), func(n nodeops.NodeFacts) bool { return !slices.Contains(nodes, n.Node) })
 	silent, evidence := k.NotWriting(since, facts), []msg.Msg{}
 	for _, s := range k.Servers {
 		evidence = append(evidence, Evidence(s.Name, msg.M("proof.line.writes", "revision", s.Revision)))

@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/guardtest"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
@@ -60,7 +61,7 @@ func TestWhatIsProved(t *testing.T) {
 		"another one is down": {silent, []string{"master-1", "master-3"}, ""},
 		"still a learner":     {func(f *etcdops.Facts, _ *etcdops.Verdict) { f.Nodes[2].Endpoint.Learner = true }, nil, "members=disproved"},
 		"membership": {func(f *etcdops.Facts, _ *etcdops.Verdict) {
-			f.Members = append(f.Members, etcdops.Member{ID: "ff"})
+			f.Members = append(f.Members, nodeops.Member{ID: "ff"})
 		}, nil, "members=disproved"},
 		"two leaders":  {func(f *etcdops.Facts, _ *etcdops.Verdict) { f.Nodes[2].Endpoint.LeaderID = "a2" }, nil, "leader=disproved"},
 		"two clusters": {func(f *etcdops.Facts, _ *etcdops.Verdict) { f.Nodes[0].Endpoint.ClusterID = "c2" }, nil, "cluster=disproved"},
@@ -74,7 +75,7 @@ func TestWhatIsProved(t *testing.T) {
 			f.Nodes[0].Endpoint.Alarms, f.Nodes[1].Endpoint.Errors = []string{"NOSPACE"}, []string{"memberID:1 alarm:NOSPACE"}
 		}, nil, "alarms=unproved"},
 		"forced": {func(f *etcdops.Facts, _ *etcdops.Verdict) {
-			f.Nodes[0].Running = []etcdops.ProcessFacts{{Argv: []string{"etcd", "--force-new-cluster"}}}
+			f.Nodes[0].Running = []nodeops.ProcessFacts{{Argv: []string{"etcd", "--force-new-cluster"}}}
 		}, nil, "not-forced=disproved"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -106,13 +107,13 @@ func TestWhatIsProved(t *testing.T) {
 // TestAnAPIServerThatDoesNotTell returns waited for as long as it may have just started, and does
 // not hold up a run for ever.
 func TestAnAPIServerThatDoesNotTell(t *testing.T) {
-	for answer, want := range map[etcdops.ReadyzFacts]bool{
+	for answer, want := range map[nodeops.ReadyzFacts]bool{
 		{Mute: true, Answer: "403 Forbidden"}:      true,
 		{Asked: true, Answer: "500 not ready yet"}: false,
 		{Asked: true, OK: true}:                    true, // nothing is left at all
 	} {
 		f, v := guardtest.NewFacts(3)
-		f.Nodes[0].Readyz = etcdops.ReadyzFacts{Asked: true, OK: true}
+		f.Nodes[0].Readyz = nodeops.ReadyzFacts{Asked: true, OK: true}
 		in := planning.NewInput(planning.Stored{Facts: f, Verdict: v}, planning.Request{})
 		now := f
 		now.Nodes = slices.Clone(f.Nodes)
@@ -168,7 +169,7 @@ type state struct {
 }
 
 // newState returns the state of a procedure on master-2 of three nodes.
-func newState(p etcdops.Procedure) *state {
+func newState(p nodeops.Procedure) *state {
 	var s planning.Stored
 	s.Facts, s.Verdict = guardtest.NewFacts(3)
 	c := &state{in: planning.NewInput(s, planning.Request{Procedure: p, Nodes: []string{"master-2"}})}
@@ -182,13 +183,13 @@ func TestProofsNameWhatIsMissing(t *testing.T) {
 		"proof.no-answer":   func(c *state) { guardtest.FailMember(&c.f, &c.v, 1, etcdops.Cause{}) },
 		"proof.not-healthy": func(c *state) { c.f.Nodes[1].Endpoint.Healthy = false },
 		"proof.certs.old": func(c *state) {
-			c.in.Request.Procedure = etcdops.ProcedureRenew
+			c.in.Request.Procedure = nodeops.ProcedureRenew
 			guardtest.AddCerts(&c.in.Facts, c.f.CollectedAt)
 			guardtest.AddCerts(&c.f, c.f.CollectedAt)
 		},
-		"proof.removed.still": func(c *state) { c.in.Request.Procedure = etcdops.ProcedureRemove },
+		"proof.removed.still": func(c *state) { c.in.Request.Procedure = nodeops.ProcedureRemove },
 	} {
-		c := newState(etcdops.ProcedureRestore)
+		c := newState(nodeops.ProcedureRestore)
 		change(c)
 		proofs := Cluster(c.in, c.f, c.v, query.NodeNames(c.f))
 		if !slices.ContainsFunc(proofs, func(p Proof) bool { return p.Result == Disproved && p.Detail.ID == want }) {
@@ -205,7 +206,7 @@ func TestEvidenceOfOlderRunsIsReadable(t *testing.T) {
 	if len(proofs) != 1 || inRussian(proofs[0].Evidence) != "m1: revision 5, applied 7, 0 behind" {
 		t.Fatalf("got %+v", proofs)
 	}
-	f := etcdops.Facts{Nodes: []etcdops.NodeFacts{{Node: "m1", Endpoint: etcdops.EndpointFacts{Answers: true, Revision: 5, Applied: 7}}, {Node: "m2"}}}
+	f := etcdops.Facts{Nodes: []nodeops.NodeFacts{{Node: "m1", Endpoint: nodeops.EndpointFacts{Answers: true, Revision: 5, Applied: 7}}, {Node: "m2"}}}
 	got := inRussian(verifyLag(f, []string{"m1", "m2"}).Evidence)
 	if !strings.Contains(got, "ревизия 5") || !strings.Contains(got, "m2: нет ответа") {
 		t.Errorf("Russian evidence is %q", got)
@@ -224,7 +225,7 @@ func inRussian(evidence []msg.Msg) string {
 // quota only for a defragmentation.
 func TestVerifyAlarms(t *testing.T) {
 	const corrupt, quota = "CORRUPT", "memberID:1 alarm:NOSPACE"
-	type endpoint = etcdops.EndpointFacts
+	type endpoint = nodeops.EndpointFacts
 	up := endpoint{Answers: true}
 	raising := func(alarms ...string) endpoint { return endpoint{Answers: true, Alarms: alarms} }
 	failing := func(errs ...string) endpoint { return endpoint{Answers: true, Errors: errs} }
@@ -248,9 +249,9 @@ func TestVerifyAlarms(t *testing.T) {
 		"the quota and an alarm":    {false, [3]endpoint{up, raising(quota, corrupt), up}, Disproved, "proof.alarm", 2},
 		"the quota after a defrag":  {true, [3]endpoint{up, raising(quota), up}, Disproved, "proof.alarm", 1},
 	} {
-		s := newState(etcdops.ProcedureRestart)
+		s := newState(nodeops.ProcedureRestart)
 		if c.defrag {
-			s.in.Request.Procedure = etcdops.ProcedureDefrag
+			s.in.Request.Procedure = nodeops.ProcedureDefrag
 		}
 		for i, e := range c.endpoints {
 			s.f.Nodes[i].Endpoint = e
@@ -265,7 +266,7 @@ func TestVerifyAlarms(t *testing.T) {
 // TestWhichAPIsAreVerified: a run waits for the API server of master-2 if it was ready or the run restarts it. Any
 // other that responds is only reported.
 func TestWhichAPIsAreVerified(t *testing.T) {
-	type readyz = etcdops.ReadyzFacts
+	type readyz = nodeops.ReadyzFacts
 	ready, failing, mute := readyz{Asked: true, OK: true}, readyz{Asked: true}, readyz{Mute: true}
 	for name, c := range map[string]struct {
 		before, now        readyz
@@ -282,10 +283,10 @@ func TestWhichAPIsAreVerified(t *testing.T) {
 		"it still fails":        {failing, failing, false, "", "disproved proof.api-not-ready"},
 		"it is still mute":      {mute, mute, false, "", "unproved proof.api-untold"},
 	} {
-		s := newState(etcdops.ProcedureRestore)
+		s := newState(nodeops.ProcedureRestore)
 		s.in.Facts.Nodes[1].Readyz, s.f.Nodes[1].Readyz = c.before, c.now
 		if c.restarted {
-			s.in.Facts.Nodes[1].API.State = etcdops.ServiceRunning // a static pod, which a restore restarts
+			s.in.Facts.Nodes[1].API.State = nodeops.ServiceRunning // a static pod, which a restore restarts
 		}
 		describe := func(proofs []Proof) string {
 			i := slices.IndexFunc(proofs, func(p Proof) bool { return p.Title.ID == "proof.api" })

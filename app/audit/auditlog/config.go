@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/textfile"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
@@ -45,7 +45,7 @@ type config struct {
 const configTimeout = 30 * time.Second
 
 // readConfig calls probe, which is slow, only if no running API server shows where the files are.
-func readConfig(ctx context.Context, conn remote.Conn, probe func() etcdops.NodeFacts) (config, error) {
+func readConfig(ctx context.Context, conn remote.Conn, probe func() nodeops.NodeFacts) (config, error) {
 	answer, err := readFlagSources(ctx, conn, "")
 	if err != nil {
 		return config{}, err
@@ -73,7 +73,7 @@ func readFlagSources(ctx context.Context, conn remote.Conn, manifest string) (ma
 }
 
 // readDistroConfig reads RKE2's manifest, which its killall script removes, or else the settings of K3s, RKE2 or k0s.
-func readDistroConfig(ctx context.Context, conn remote.Conn, n etcdops.NodeFacts) (config, error) {
+func readDistroConfig(ctx context.Context, conn remote.Conn, n nodeops.NodeFacts) (config, error) {
 	layout := n.Platform.Traits().Distro
 	if dir := n.Distro.Path(layout.ManifestDir); dir != "" {
 		answer, err := readFlagSources(ctx, conn, path.Join(dir, "kube-apiserver.yaml"))

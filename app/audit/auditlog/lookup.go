@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/app/session"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
@@ -78,7 +78,7 @@ func selectByName(ctx context.Context, from session.Source, name string) (etcddb
 // isLiveCurrent reports whether etcd has a quorum. A member without it responds too, with data that may be stale.
 func (s *store) isLiveCurrent(ctx context.Context) bool {
 	facts, err := s.session.LastFacts(ctx)
-	return err == nil && slices.ContainsFunc(facts.Nodes, func(n etcdops.NodeFacts) bool { return n.Endpoint.Healthy })
+	return err == nil && slices.ContainsFunc(facts.Nodes, func(n nodeops.NodeFacts) bool { return n.Endpoint.Healthy })
 }
 
 func (s *store) findInEtcd(ctx context.Context, want kubeobject.Object) (record, Presence) {

@@ -16,6 +16,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/kubeobject"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -95,7 +96,7 @@ func searchNodes(ctx context.Context, s *session.Session, f filter) ([]NodeSearc
 			return err
 		}
 		searches[i].State = Unreadable
-		c, err := readConfig(ctx, conn, func() etcdops.NodeFacts {
+		c, err := readConfig(ctx, conn, func() nodeops.NodeFacts {
 			n, _ := probe().NodeByName(node.Name)
 			return n
 		})

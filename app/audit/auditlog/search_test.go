@@ -17,9 +17,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/distro"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -159,18 +159,18 @@ func TestReadDistroConfig(t *testing.T) {
 	withManifest := writeTree(t, map[string]string{"agent/pod-manifests/kube-apiserver.yaml": `spec: {volumes: [{name: d, hostPath: {path: /m}}],
   containers: [{args: [--audit-policy-file=/m/p, --audit-log-path=/m/a.log], volumeMounts: [{name: d, mountPath: /m}]}]}`})
 	for _, c := range []struct {
-		platform      etcdops.Platform
+		platform      nodeops.Platform
 		dir, settings string
 		want          config
 	}{
-		{etcdops.PlatformK3s, "/d", arg + "--audit-policy-file=/p " + arg + "audit-log-path=logs/a.log", config{Searched, "/d/server/logs/a.log", "/p"}},
-		{etcdops.PlatformK3s, "/d", "audit-policy-file=/p", config{state: Off}},
-		{etcdops.PlatformRKE2, withManifest, "profile=cis", config{Searched, "/m/a.log", "/m/p"}},
-		{etcdops.PlatformRKE2, "/d", "profile=cis", config{Searched, "/d/server/logs/audit.log", "/etc/rancher/rke2/audit-policy.yaml"}},
-		{etcdops.PlatformRKE2, "/d", "audit-policy-file=/p " + arg + "audit-log-path=-", config{state: NotInFile}},
-		{etcdops.PlatformK0s, "/d", extra + "audit-policy-file=/p " + extra + "audit-log-path=/a.log", config{Searched, "/a.log", "/p"}},
+		{nodeops.PlatformK3s, "/d", arg + "--audit-policy-file=/p " + arg + "audit-log-path=logs/a.log", config{Searched, "/d/server/logs/a.log", "/p"}},
+		{nodeops.PlatformK3s, "/d", "audit-policy-file=/p", config{state: Off}},
+		{nodeops.PlatformRKE2, withManifest, "profile=cis", config{Searched, "/m/a.log", "/m/p"}},
+		{nodeops.PlatformRKE2, "/d", "profile=cis", config{Searched, "/d/server/logs/audit.log", "/etc/rancher/rke2/audit-policy.yaml"}},
+		{nodeops.PlatformRKE2, "/d", "audit-policy-file=/p " + arg + "audit-log-path=-", config{state: NotInFile}},
+		{nodeops.PlatformK0s, "/d", extra + "audit-policy-file=/p " + extra + "audit-log-path=/a.log", config{Searched, "/a.log", "/p"}},
 	} {
-		n := etcdops.NodeFacts{Platform: c.platform, Distro: distro.Facts{DataDir: c.dir}}
+		n := nodeops.NodeFacts{Platform: c.platform, Distro: distro.Facts{DataDir: c.dir}}
 		for setting := range strings.FieldsSeq(c.settings) {
 			name, value, _ := strings.Cut(setting, "=")
 			n.Distro.Settings = append(n.Distro.Settings, distro.Setting{Name: name, Value: value, Appends: true})

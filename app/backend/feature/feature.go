@@ -10,9 +10,9 @@ import (
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/monitor"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/report/runhistory"
 )
@@ -123,10 +123,10 @@ type Stager interface{ ListStagingEvents() []engine.Event }
 
 // DeletionWatcher is a backend that reports the objects which are deleted after the revision in n. It returns only with an error.
 type DeletionWatcher interface {
-	WatchDeletions(ctx context.Context, n etcdops.NodeFacts, report func([]objects.Object)) error
+	WatchDeletions(ctx context.Context, n nodeops.NodeFacts, report func([]kubeobject.Object)) error
 }
 
 // ProbeLister is a backend that tells, without blocking, which nodes a diagnosis that began after since has probed.
 type ProbeLister interface {
-	ListProbedNodes(since time.Time) []etcdops.NodeFacts
+	ListProbedNodes(since time.Time) []nodeops.NodeFacts
 }

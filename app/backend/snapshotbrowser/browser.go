@@ -14,9 +14,10 @@ import (
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/app/undelete/keyring"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -148,7 +149,7 @@ func describeInspection(x etcddb.Inspection) []msg.Msg {
 	if x.Problem != "" {
 		return []msg.Msg{x.Explain()}
 	}
-	return backup.DescribeIntact(x, etcdops.SizeText(x.ContentBytes))
+	return backup.DescribeIntact(x, nodeops.SizeText(x.ContentBytes))
 }
 
 // CompareSnapshot implements snapshotview.Source.
@@ -184,7 +185,7 @@ func (b *Browser) diffWithLive(ctx context.Context, f snapshotview.File) (object
 
 func listChanges(d objects.Difference) snapshotview.Changes {
 	changes := snapshotview.Changes{Counts: d.Count()}
-	add := func(t snapshotview.ChangeType, ids []objects.Object) {
+	add := func(t snapshotview.ChangeType, ids []kubeobject.Object) {
 		kept := min(len(ids), snapshotview.MaxChanges-len(changes.List))
 		changes.Omitted += len(ids) - kept
 		for _, id := range ids[:kept] {

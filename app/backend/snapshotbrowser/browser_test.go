@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 )
 
@@ -17,7 +18,7 @@ func TestSecretValuesAreMasked(t *testing.T) {
 		`"metadata":{"annotations":{"kubectl.kubernetes.io/last-applied-configuration":"hunter2"}}`,
 	} {
 		for _, reveal := range []bool{false, true} {
-			m, err := formatObject(objects.Object{Kind: "Secret"}, []byte(`{"kind":"Secret",`+fields+`}`), reveal)
+			m, err := formatObject(kubeobject.Object{Kind: "Secret"}, []byte(`{"kind":"Secret",`+fields+`}`), reveal)
 			if err != nil || !m.Secret || strings.Contains(m.YAML, "hunter2") != reveal {
 				t.Errorf("reveal %t: %+v, %v", reveal, m, err)
 			}
@@ -55,14 +56,14 @@ func TestOnlyIntactCopiesOnDifferentNodesAreMerged(t *testing.T) {
 }
 
 func TestChangesAreBoundedAndKeepDeletions(t *testing.T) {
-	c := listChanges(objects.Difference{Changed: make([]objects.Object, snapshotview.MaxChanges), Added: make([]objects.Object, 2), Removed: make([]objects.Object, 3)})
+	c := listChanges(objects.Difference{Changed: make([]kubeobject.Object, snapshotview.MaxChanges), Added: make([]kubeobject.Object, 2), Removed: make([]kubeobject.Object, 3)})
 	if len(c.List) != snapshotview.MaxChanges || c.Omitted != 5 || c.List[2].Type != snapshotview.Deleted || c.Counts.Added != 2 {
 		t.Errorf("%d listed, %d omitted, %+v", len(c.List), c.Omitted, c.Counts)
 	}
 }
 
 func TestFileNameIsSafe(t *testing.T) {
-	got := nameFile(objects.Object{Kind: ".x", Namespace: "../..", Name: "a b\n$(c)" + strings.Repeat("n", 300)})
+	got := nameFile(kubeobject.Object{Kind: ".x", Namespace: "../..", Name: "a b\n$(c)" + strings.Repeat("n", 300)})
 	if !strings.HasPrefix(got, "x-..-..-a-b-c-n") || len(got) > 110 {
 		t.Errorf("got %q", got)
 	}

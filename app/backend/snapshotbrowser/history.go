@@ -51,7 +51,7 @@ func (b *Browser) ReadHistory(ctx context.Context, f snapshotview.File, progress
 	}
 	store.keys.Backup, store.show = state.Base, b.showObject
 	h.Revision, h.Complete, h.Values = state.Revision, state.Complete, store
-	h.Changes, h.Versions = listChanges(store.compareEnds()), map[objects.Object][]snapshotview.Version{}
+	h.Changes, h.Versions = listChanges(store.compareEnds()), map[kubeobject.Object][]snapshotview.Version{}
 	for _, change := range h.List {
 		h.Versions[change.Object] = store.listVersions(change.Object, state.BaseRevision, state.Revision)
 	}
@@ -59,7 +59,7 @@ func (b *Browser) ReadHistory(ctx context.Context, f snapshotview.File, progress
 }
 
 // WriteVersion implements snapshotview.Historian.
-func (b *Browser) WriteVersion(ctx context.Context, f snapshotview.File, id objects.Object, until int64, progress snapshotview.Progress) (snapshotview.Export, error) {
+func (b *Browser) WriteVersion(ctx context.Context, f snapshotview.File, id kubeobject.Object, until int64, progress snapshotview.Progress) (snapshotview.Export, error) {
 	if err := b.lock(ctx); err != nil {
 		return snapshotview.Export{}, err
 	}
@@ -88,8 +88,8 @@ type versionStore struct {
 	size     int64
 	writeErr error
 	keys     *keyring.Keyring
-	objects  map[objects.Object]*storedObject
-	show     func(id objects.Object, value []byte, reveal bool) (snapshotview.Manifest, error)
+	objects  map[kubeobject.Object]*storedObject
+	show     func(id kubeobject.Object, value []byte, reveal bool) (snapshotview.Manifest, error)
 }
 
 type storedObject struct {
@@ -115,7 +115,7 @@ func newVersionStore(dir string, keys *keyring.Keyring) (*versionStore, error) {
 	if err != nil {
 		return nil, fmt.Errorf("keeping the versions: %w", err)
 	}
-	return &versionStore{file: file, keys: keys, show: formatObject, objects: map[objects.Object]*storedObject{}}, nil
+	return &versionStore{file: file, keys: keys, show: formatObject, objects: map[kubeobject.Object]*storedObject{}}, nil
 }
 
 func (s *versionStore) Close() { _ = s.file.Close() }
@@ -150,7 +150,7 @@ func (s *versionStore) compareEnds() (d objects.Difference) {
 }
 
 // listVersions returns the versions of an object, newest first. The replay led from revision first to last.
-func (s *versionStore) listVersions(id objects.Object, first, last int64) (versions []snapshotview.Version) {
+func (s *versionStore) listVersions(id kubeobject.Object, first, last int64) (versions []snapshotview.Version) {
 	for _, stored := range slices.Backward(s.objects[id].versions) {
 		v := stored.Version
 		if v.Until = max(first, v.Revision); id.Kind == "Namespace" { // It comes with its contents, which should be the latest.
@@ -161,7 +161,7 @@ func (s *versionStore) listVersions(id objects.Object, first, last int64) (versi
 	return versions
 }
 
-func (s *versionStore) ReadVersion(ctx context.Context, id objects.Object, v snapshotview.Version, reveal bool) (snapshotview.Manifest, error) {
+func (s *versionStore) ReadVersion(ctx context.Context, id kubeobject.Object, v snapshotview.Version, reveal bool) (snapshotview.Manifest, error) {
 	o := s.objects[id]
 	stored := o.versions[slices.IndexFunc(o.versions, func(stored storedVersion) bool { return stored.Revision == v.Revision })]
 	values := map[string][]byte{o.key: make([]byte, stored.length)}

@@ -9,7 +9,7 @@ import (
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/app/recovery/replay"
 	"github.com/novatui/novatui/app/undelete/keyring"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 )
 
 func TestVersionStore(t *testing.T) {
@@ -19,7 +19,7 @@ func TestVersionStore(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer store.Close()
-	namespace, secret := objects.Object{Kind: "Namespace", Name: "shop"}, objects.Object{Kind: "Secret", Namespace: "shop", Name: "db"}
+	namespace, secret := kubeobject.Object{Kind: "Namespace", Name: "shop"}, kubeobject.Object{Kind: "Secret", Namespace: "shop", Name: "db"}
 	store.add(replay.Version{Object: namespace, Event: replay.Original, Revision: 2})
 	store.add(replay.Version{Object: namespace, Event: replay.Deleted, Revision: 500})
 	for revision := range int64(300) {

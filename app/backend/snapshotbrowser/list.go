@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // ListSnapshots implements snapshotview.Source.
@@ -38,7 +39,7 @@ func (b *Browser) ListSnapshots(ctx context.Context) (snapshotview.Listing, erro
 	etcdops.SortCopies(local)
 	etcdops.MarkEmptyFiles(local)
 	listing.Snapshots = groupCopies(facts, local)
-	listing.WALsSeen = !facts.Platform().Traits().Operated && slices.ContainsFunc(facts.Nodes, func(n etcdops.NodeFacts) bool { return n.WAL.FirstEntry > 0 })
+	listing.WALsSeen = !facts.Platform().Traits().Operated && slices.ContainsFunc(facts.Nodes, func(n nodeops.NodeFacts) bool { return n.WAL.FirstEntry > 0 })
 	b.compareNewestLocal(ctx, listing.Snapshots)
 	return listing, ctx.Err()
 }

@@ -15,11 +15,12 @@ import (
 	"github.com/novatui/novatui/app/undelete"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 )
 
 // ReadObject implements snapshotview.Source.
-func (b *Browser) ReadObject(ctx context.Context, f snapshotview.File, id objects.Object, reveal bool) (snapshotview.Manifest, error) {
+func (b *Browser) ReadObject(ctx context.Context, f snapshotview.File, id kubeobject.Object, reveal bool) (snapshotview.Manifest, error) {
 	if err := b.lock(ctx); err != nil {
 		return snapshotview.Manifest{}, err
 	}
@@ -34,7 +35,7 @@ func (b *Browser) ReadObject(ctx context.Context, f snapshotview.File, id object
 		return snapshotview.Manifest{}, err
 	}
 	for key, value := range selected.Values {
-		if found, ok := objects.Of(selected.Registry, key); ok && found == id {
+		if found, ok := kubeobject.Of(selected.Registry, key); ok && found == id {
 			values := map[string][]byte{key: value}
 			if err := b.openKeyring().Decrypt(ctx, values, from); err != nil {
 				return snapshotview.Manifest{}, err
@@ -48,7 +49,7 @@ func (b *Browser) ReadObject(ctx context.Context, f snapshotview.File, id object
 }
 
 // ReadLiveObject implements snapshotview.Source.
-func (b *Browser) ReadLiveObject(ctx context.Context, id objects.Object, key string, reveal bool) (snapshotview.Manifest, error) {
+func (b *Browser) ReadLiveObject(ctx context.Context, id kubeobject.Object, key string, reveal bool) (snapshotview.Manifest, error) {
 	value, err := b.desk.ReadLiveKey(ctx, key)
 	if err != nil || value == nil {
 		return snapshotview.Manifest{}, err
@@ -61,7 +62,7 @@ func (b *Browser) ReadLiveObject(ctx context.Context, id objects.Object, key str
 }
 
 // showObject is formatObject for the screen, and reports a Secret that it reveals.
-func (b *Browser) showObject(id objects.Object, value []byte, reveal bool) (snapshotview.Manifest, error) {
+func (b *Browser) showObject(id kubeobject.Object, value []byte, reveal bool) (snapshotview.Manifest, error) {
 	manifest, err := formatObject(id, value, reveal)
 	if manifest.Secret && reveal {
 		b.record(runevents.SecretRead, true)
@@ -72,7 +73,7 @@ func (b *Browser) showObject(id objects.Object, value []byte, reveal bool) (snap
 const mask = "(hidden)"
 
 // formatObject returns a stored object as `kubectl get -o yaml` shows it, which is without managedFields.
-func formatObject(id objects.Object, value []byte, reveal bool) (snapshotview.Manifest, error) {
+func formatObject(id kubeobject.Object, value []byte, reveal bool) (snapshotview.Manifest, error) {
 	o, err := objects.Decode(value)
 	if err != nil {
 		return snapshotview.Manifest{}, err
@@ -106,7 +107,7 @@ func maskField(parent map[string]any, name string) {
 }
 
 // WriteObjects implements snapshotview.Source.
-func (b *Browser) WriteObjects(ctx context.Context, f snapshotview.File, ids []objects.Object) ([]snapshotview.Export, error) {
+func (b *Browser) WriteObjects(ctx context.Context, f snapshotview.File, ids []kubeobject.Object) ([]snapshotview.Export, error) {
 	if err := b.lock(ctx); err != nil {
 		return nil, err
 	}
@@ -133,7 +134,7 @@ func (b *Browser) WriteObjects(ctx context.Context, f snapshotview.File, ids []o
 func (b *Browser) savePlan(ctx context.Context, result undelete.Result) snapshotview.Export {
 	r, plan := result.Request, result.Plan
 	e := snapshotview.Export{
-		Object: objects.Object{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name}, Until: r.Until, Err: result.Err, HasSecret: plan.HasSecret,
+		Object: kubeobject.Object{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name}, Until: r.Until, Err: result.Err, HasSecret: plan.HasSecret,
 		Written: len(plan.Objects), Wanted: len(r.Only),
 		Missing: convertNotes(plan.Missing), Warnings: convertNotes(plan.Warnings), Changed: convertNotes(plan.Changed), Skipped: convertNotes(plan.Skipped),
 	}
@@ -164,7 +165,7 @@ func convertNotes(notes []undelete.Note) []snapshotview.Note {
 var unsafeInFileName = regexp.MustCompile(`[^a-z0-9.]+`)
 
 // nameFile returns a base name for an object's YAML. Names come from the snapshot, and are not trusted.
-func nameFile(id objects.Object) string {
+func nameFile(id kubeobject.Object) string {
 	const maxLength = 100
 	name := strings.TrimLeft(unsafeInFileName.ReplaceAllString(strings.ToLower(id.String()), "-"), ".-")
 	return name[:min(len(name), maxLength)] + ".yaml"

@@ -7,11 +7,11 @@ import (
 	"github.com/novatui/novatui/app/audit/auditlog"
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 )
 
 // SearchAuditLogs implements snapshotview.Source.
-func (b *Browser) SearchAuditLogs(ctx context.Context, f snapshotview.File, id objects.Object) (snapshotview.Attribution, error) {
+func (b *Browser) SearchAuditLogs(ctx context.Context, f snapshotview.File, id kubeobject.Object) (snapshotview.Attribution, error) {
 	if err := b.lock(ctx); err != nil {
 		return snapshotview.Attribution{}, err
 	}

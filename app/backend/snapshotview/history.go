@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 )
 
 // Historian tells what happened after a snapshot, by replaying the members' WALs. It only reads the cluster.
@@ -12,7 +12,7 @@ type Historian interface {
 	// ReadHistory returns the versions of the objects that were written after a snapshot.
 	ReadHistory(ctx context.Context, f File, progress Progress) (History, error)
 	// WriteVersion saves a YAML file for an object as it was at a revision, as `snapshot get --until` prints it.
-	WriteVersion(ctx context.Context, f File, id objects.Object, until int64, progress Progress) (Export, error)
+	WriteVersion(ctx context.Context, f File, id kubeobject.Object, until int64, progress Progress) (Export, error)
 }
 
 // Progress is called, outside Update, with the number of WAL entries that are replayed.
@@ -26,7 +26,7 @@ type History struct {
 	// Changes lists each object by its last version, also one that was both created and deleted.
 	Changes
 	// Versions has the newest first.
-	Versions map[objects.Object][]Version
+	Versions map[kubeobject.Object][]Version
 	// Revision is the last one that the WALs reach. Unless Complete, there may be later writes.
 	Revision int64
 	Complete bool
@@ -38,7 +38,7 @@ type History struct {
 // VersionReader holds the content of a History's versions.
 type VersionReader interface {
 	// ReadVersion is Source.ReadObject for a version that is no deletion.
-	ReadVersion(ctx context.Context, id objects.Object, v Version, reveal bool) (Manifest, error)
+	ReadVersion(ctx context.Context, id kubeobject.Object, v Version, reveal bool) (Manifest, error)
 	// Close frees their disk space.
 	Close()
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
@@ -23,14 +24,14 @@ type Source interface {
 	// CompareSnapshot returns what has changed in the live data since a snapshot.
 	CompareSnapshot(ctx context.Context, f File) (Changes, error)
 	// ReadObject returns an object as a snapshot has it. The values of a Secret are masked unless reveal is set.
-	ReadObject(ctx context.Context, f File, id objects.Object, reveal bool) (Manifest, error)
+	ReadObject(ctx context.Context, f File, id kubeobject.Object, reveal bool) (Manifest, error)
 	// ReadLiveObject is ReadObject for the live data, by Manifest.Key. The YAML is empty if the object is gone.
-	ReadLiveObject(ctx context.Context, id objects.Object, key string, reveal bool) (Manifest, error)
+	ReadLiveObject(ctx context.Context, id kubeobject.Object, key string, reveal bool) (Manifest, error)
 	// WriteObjects saves these objects and no others, in one YAML file for each namespace and cluster-scoped object.
 	// With their Namespace, those that controllers recreate and finished Jobs are left out.
-	WriteObjects(ctx context.Context, f File, ids []objects.Object) ([]Export, error)
+	WriteObjects(ctx context.Context, f File, ids []kubeobject.Object) ([]Export, error)
 	// SearchAuditLogs returns who deleted or changed an object, as `novatui who` does. The snapshot supplies its owners.
-	SearchAuditLogs(ctx context.Context, f File, id objects.Object) (Attribution, error)
+	SearchAuditLogs(ctx context.Context, f File, id kubeobject.Object) (Attribution, error)
 	// FormatCommand returns `novatui ARGS` for this cluster, quoted for a shell. It does not block.
 	FormatCommand(args ...string) string
 }
@@ -117,7 +118,7 @@ const (
 
 // Change is an object that differs between a snapshot and the live data.
 type Change struct {
-	Object objects.Object
+	Object kubeobject.Object
 	Type   ChangeType
 }
 
@@ -161,7 +162,7 @@ type Attribution struct {
 // Export is the result of one `snapshot get`.
 type Export struct {
 	// Object is the Namespace for several objects in it.
-	Object objects.Object
+	Object kubeobject.Object
 	// Written counts the objects in the file. Wanted counts those that were asked for; zero for all of a Namespace.
 	Written, Wanted int
 	// Until is the revision up to which the snapshot was replayed; zero if it was not.

@@ -17,9 +17,9 @@ import (
 	"github.com/novatui/novatui/app/practice/lab"
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
-	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // Options say how the report is written.
@@ -79,7 +79,7 @@ func restoreInLab(ctx context.Context, d drill.Driver, file session.File, r *Res
 	if err != nil {
 		return err
 	}
-	plan, err := s.Build(ctx, f, v, workflows.Request{Procedure: etcdops.ProcedureRestore, Snapshots: []workflows.SnapshotRef{{Node: node, Path: there}}})
+	plan, err := s.Build(ctx, f, v, planning.Request{Procedure: nodeops.ProcedureRestore, Snapshots: []planning.SnapshotRef{{Node: node, Path: there}}})
 	if err != nil {
 		return fmt.Errorf("planning the restore: %w", err)
 	}

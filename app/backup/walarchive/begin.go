@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 const (
@@ -27,7 +27,7 @@ const (
 )
 
 // stageStream copies a member's WAL from an index on into a new directory, and indexes it.
-func (f *follower) stageStream(ctx context.Context, dir streamDir, n etcdops.NodeFacts, first uint64, was state) (*stream, *raftlog.WAL, state, error) {
+func (f *follower) stageStream(ctx context.Context, dir streamDir, n nodeops.NodeFacts, first uint64, was state) (*stream, *raftlog.WAL, state, error) {
 	from := source{f.cluster, n}
 	names, _, err := from.readPart(ctx, "", 0, 0)
 	if err != nil {
@@ -62,7 +62,7 @@ func moveDurably(from, to string) error {
 }
 
 // switchStream continues the history from a member that has the last committed entries of the archive.
-func (f *follower) switchStream(ctx context.Context, n etcdops.NodeFacts) error {
+func (f *follower) switchStream(ctx context.Context, n nodeops.NodeFacts) error {
 	h := f.current
 	last := h.streams[len(h.streams)-1]
 	known, err := raftlog.ScanFrom(ctx, h.Node, last.path, h.LastIndex-min(h.LastIndex, 2*comparedEntries))
@@ -110,7 +110,7 @@ type baseChoice struct {
 }
 
 // beginHistory begins with a snapshot that the members' WALs continue: one in the directory, or else a new one.
-func (f *follower) beginHistory(ctx context.Context, healthy []etcdops.NodeFacts) error {
+func (f *follower) beginHistory(ctx context.Context, healthy []nodeops.NodeFacts) error {
 	member := healthy[0].Endpoint
 	if f.base.clusterID != member.ClusterID {
 		f.base = baseChoice{clusterID: member.ClusterID}
@@ -132,7 +132,7 @@ func (f *follower) beginHistory(ctx context.Context, healthy []etcdops.NodeFacts
 	}
 }
 
-func (f *follower) chooseBase(ctx context.Context, member etcdops.EndpointFacts) error {
+func (f *follower) chooseBase(ctx context.Context, member nodeops.EndpointFacts) error {
 	b := &f.base
 	if b.snapshot = f.findBase(ctx, member); b.snapshot.Path != "" {
 		return nil
@@ -152,7 +152,7 @@ func (f *follower) chooseBase(ctx context.Context, member etcdops.EndpointFacts)
 }
 
 // findBase returns a snapshot in the directory that may be of a member's history and belongs to no archived one, or zero.
-func (f *follower) findBase(ctx context.Context, member etcdops.EndpointFacts) etcddb.Copy {
+func (f *follower) findBase(ctx context.Context, member nodeops.EndpointFacts) etcddb.Copy {
 	files, _ := listSnapshotFiles(f.Dir) // Saving one reports what is wrong with the directory.
 	archived, _ := readArchive(f.root)
 	for _, file := range files[:min(len(files), maxCandidates)] {
@@ -169,12 +169,12 @@ func (f *follower) findBase(ctx context.Context, member etcdops.EndpointFacts) e
 	return etcddb.Copy{}
 }
 
-func locateMember(e etcdops.EndpointFacts) position {
+func locateMember(e nodeops.EndpointFacts) position {
 	return position{e.Kubernetes.UID, e.Applied, e.Revision}
 }
 
 // createHistory copies a member's WAL, and keeps it if it continues the base.
-func (f *follower) createHistory(ctx context.Context, n etcdops.NodeFacts) error {
+func (f *follower) createHistory(ctx context.Context, n nodeops.NodeFacts) error {
 	base := f.base.snapshot
 	if _, err := os.Stat(base.Path); err != nil {
 		f.base = baseChoice{clusterID: f.base.clusterID}

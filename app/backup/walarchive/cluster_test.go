@@ -24,6 +24,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/test/testkit/waltest"
@@ -123,7 +124,7 @@ func (c *testCluster) save(context.Context) (etcddb.Copy, error) {
 func (c *testCluster) CollectFacts(ctx context.Context) (f etcdops.Facts, err error) {
 	f.CollectedAt = time.Now()
 	for _, node := range testNodes {
-		n := etcdops.NodeFacts{Node: node, Reachable: true, WAL: etcdops.DirFacts{Path: c.wals[node].Dir, Exists: true}}
+		n := nodeops.NodeFacts{Node: node, Reachable: true, WAL: nodeops.DirFacts{Path: c.wals[node].Dir, Exists: true}}
 		names, _ := raftlog.ListSegments(n.WAL.Path, 0)
 		n.Endpoint, n.WAL.FirstEntry = c.PollEndpoint(ctx, n), max(1, raftlog.ParseFirstIndex(names[0]))
 		f.Nodes = append(f.Nodes, n)
@@ -131,8 +132,8 @@ func (c *testCluster) CollectFacts(ctx context.Context) (f etcdops.Facts, err er
 	return f, nil
 }
 
-func (c *testCluster) PollEndpoint(_ context.Context, n etcdops.NodeFacts) etcdops.EndpointFacts {
-	return etcdops.EndpointFacts{Healthy: !slices.Contains(c.down, n.Node), ClusterID: "7", Applied: uint64(len(c.puts)), Revision: int64(len(c.puts))}
+func (c *testCluster) PollEndpoint(_ context.Context, n nodeops.NodeFacts) nodeops.EndpointFacts {
+	return nodeops.EndpointFacts{Healthy: !slices.Contains(c.down, n.Node), ClusterID: "7", Applied: uint64(len(c.puts)), Revision: int64(len(c.puts))}
 }
 
 func (c *testCluster) RememberSnapshot(etcddb.Copy) {}

@@ -18,6 +18,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -29,7 +30,7 @@ const MaxInterval = time.Minute
 type Cluster interface {
 	etcdops.Conns
 	CollectFacts(context.Context) (etcdops.Facts, error)
-	PollEndpoint(context.Context, etcdops.NodeFacts) etcdops.EndpointFacts
+	PollEndpoint(context.Context, nodeops.NodeFacts) nodeops.EndpointFacts
 	// RememberSnapshot makes a diagnosis find the snapshot's directory.
 	RememberSnapshot(etcddb.Copy)
 }
@@ -61,7 +62,7 @@ type follower struct {
 	current *historyDir
 	stream  *stream
 	// node is the source of the stream while copying works.
-	node *etcdops.NodeFacts
+	node *nodeops.NodeFacts
 	base baseChoice
 }
 
@@ -229,7 +230,7 @@ func (f *follower) resumeHistory() error {
 
 // resumeSource copies from the node of the last stream. Without a quorum, that still saves the last entries.
 func (f *follower) resumeSource(ctx context.Context, facts etcdops.Facts) error {
-	i := slices.IndexFunc(facts.Nodes, func(n etcdops.NodeFacts) bool {
+	i := slices.IndexFunc(facts.Nodes, func(n nodeops.NodeFacts) bool {
 		return f.current != nil && n.Node == f.current.Node && n.Reachable && n.WAL.Exists
 	})
 	if i < 0 {
@@ -246,13 +247,13 @@ func (f *follower) resumeSource(ctx context.Context, facts etcdops.Facts) error 
 	return nil
 }
 
-func (f *follower) setSource(n etcdops.NodeFacts) {
+func (f *follower) setSource(n nodeops.NodeFacts) {
 	f.node, f.base = &n, baseChoice{}
 	f.Report(msg.M("archive.following", "node", n.Node, "index", f.current.LastIndex, "path", f.current.path))
 }
 
 // listSources returns the nodes of healthy members, with the leader last: it has more to do.
-func listSources(facts etcdops.Facts) (nodes []etcdops.NodeFacts) {
+func listSources(facts etcdops.Facts) (nodes []nodeops.NodeFacts) {
 	for _, isLeader := range []bool{false, true} {
 		for _, n := range facts.Nodes {
 			if n.Reachable && n.Endpoint.Healthy && n.WAL.Exists && n.Endpoint.IsLeader() == isLeader {
@@ -264,7 +265,7 @@ func listSources(facts etcdops.Facts) (nodes []etcdops.NodeFacts) {
 }
 
 // tryEach stops at the first node that succeeds, and at an error of this machine.
-func tryEach(ctx context.Context, nodes []etcdops.NodeFacts, try func(context.Context, etcdops.NodeFacts) error) (failures error) {
+func tryEach(ctx context.Context, nodes []nodeops.NodeFacts, try func(context.Context, nodeops.NodeFacts) error) (failures error) {
 	for _, n := range nodes {
 		err := try(ctx, n)
 		if !isOfSource(err) {
@@ -279,7 +280,7 @@ var errUnhealthy = errors.New("the member is not healthy")
 
 // copyCurrent copies from a member that serves a linearizable read, and so has every write that was acknowledged
 // before. It returns the state with that time. A WAL that merely does not grow would prove nothing.
-func (f *follower) copyCurrent(ctx context.Context, s *stream, n etcdops.NodeFacts, was state) (state, error) {
+func (f *follower) copyCurrent(ctx context.Context, s *stream, n nodeops.NodeFacts, was state) (state, error) {
 	from, at := source{f.cluster, n}, time.Now().UTC()
 	member := f.cluster.PollEndpoint(ctx, n)
 	if member.Healthy { // A poll has the index from before its read, for which the member may have had to catch up.
@@ -301,7 +302,7 @@ func (f *follower) copyCurrent(ctx context.Context, s *stream, n etcdops.NodeFac
 	return was, nil
 }
 
-func (f *follower) extendStream(ctx context.Context, n etcdops.NodeFacts) (err error) {
+func (f *follower) extendStream(ctx context.Context, n nodeops.NodeFacts) (err error) {
 	if f.current.state, err = f.copyCurrent(ctx, f.stream, n, f.current.state); err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -85,7 +86,7 @@ func EstimateLoss(f etcdops.Facts, m Machine) etcdops.PotentialLoss {
 		isRunning := b.source == etcdops.LossSourceArchive && f.CollectedAt.Sub(b.at) <= stoppedAfter
 		return b.data.Index > 0 && (isRunning || b.data.mayPrecede(now)) && f.WALSpans(etcddb.Copy{Applied: b.data.Index})
 	}
-	isWALKnown := slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.WAL.FirstEntry > 0 })
+	isWALKnown := slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.WAL.FirstEntry > 0 })
 	switch {
 	case f.Platform().Traits().Operated || !isWALKnown || now.Index == 0:
 	case slices.ContainsFunc(backups, isReached):
@@ -100,7 +101,7 @@ func EstimateLoss(f etcdops.Facts, m Machine) etcdops.PotentialLoss {
 	return loss
 }
 
-func findMostAdvanced(f etcdops.Facts) (member etcdops.EndpointFacts) {
+func findMostAdvanced(f etcdops.Facts) (member nodeops.EndpointFacts) {
 	for _, n := range f.Nodes {
 		if n.Endpoint.Healthy && n.Endpoint.Applied >= member.Applied {
 			member = n.Endpoint
@@ -110,13 +111,13 @@ func findMostAdvanced(f etcdops.Facts) (member etcdops.EndpointFacts) {
 }
 
 // beginsAtRestore reports whether a node has the whole WAL of a cluster that novatui has restored.
-func beginsAtRestore(n etcdops.NodeFacts) bool {
+func beginsAtRestore(n nodeops.NodeFacts) bool {
 	_, tag := n.Env.Founded()
 	return tag != "" && n.WAL.FirstEntry == 1
 }
 
 // listBackups returns the backups of the Kubernetes that a member serves, newest first.
-func listBackups(f etcdops.Facts, member etcdops.EndpointFacts, local localBackups, offNode bool) (all []backup) {
+func listBackups(f etcdops.Facts, member nodeops.EndpointFacts, local localBackups, offNode bool) (all []backup) {
 	add := func(b backup) {
 		if uid := member.Kubernetes.UID; uid == "" || b.data.Index == 0 || b.data.Kubernetes == uid {
 			all = append(all, b)

@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // shareTimeout is how long a diagnosis waits for the directories of this machine.
@@ -94,7 +95,7 @@ func (h historyDir) checkWriters() error {
 		}
 		for _, name := range names {
 			if doubt := etcddb.CheckLocalWriters(filepath.Join(s.path, name)); doubt.Reason != "" {
-				return msg.Error{Msg: msg.M("archive.untrusted", "why", etcdops.SnapshotDoubt(doubt).Message())}
+				return msg.Error{Msg: msg.M("archive.untrusted", "why", nodeops.SnapshotDoubt(doubt).Message())}
 			}
 		}
 	}
@@ -120,7 +121,7 @@ func DateArchives(snapshots []etcdops.Copy) []time.Time {
 }
 
 // MayContinue reports whether an archive beside a snapshot on this machine was being written when that was saved.
-func MayContinue(snapshot etcdops.Snapshot) bool {
+func MayContinue(snapshot nodeops.Snapshot) bool {
 	histories, _ := readArchives(filepath.Dir(snapshot.File())) // A replay reports what cannot be read.
 	return slices.ContainsFunc(histories, func(h historyDir) bool {
 		return h.beginsBefore(snapshot.Modified) && h.CopiedAt.After(snapshot.Modified)

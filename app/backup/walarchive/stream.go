@@ -17,6 +17,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/download"
 	"github.com/novatui/novatui/remote/script"
@@ -51,7 +52,7 @@ func (e sourceError) Unwrap() error { return e.err }
 // source is the WAL of a node.
 type source struct {
 	conns etcdops.Conns
-	node  etcdops.NodeFacts
+	node  nodeops.NodeFacts
 }
 
 func (s source) wrapError(err error) error { return sourceError{s.node.Node, err} }

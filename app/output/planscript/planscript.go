@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // writer prints a plan as a shell script: the steps on top, one a line; then
@@ -154,39 +155,39 @@ func (s *writer) formatCommands(step engine.Step) []string {
 
 // formatBody returns a step's commands with what a run looks at before and after them.
 func (s *writer) formatBody(step engine.Step) []string {
-	kind, node := workflows.About(step.ID)
+	kind, node := planning.About(step.ID)
 	own := "etcdctl_" + shellName(node)
 	via := "etcdctl_" + shellName(step.Node)
 	lines := s.formatCommands(step)
 	switch kind {
-	case workflows.StepSnapshot:
+	case planning.StepSnapshot:
 		return append(lines, s.formatChecks(step, "status")...)
-	case workflows.StepCopy:
+	case planning.StepCopy:
 		return s.formatCopy(step)
-	case workflows.StepRestart:
+	case planning.StepRestart:
 		return append([]string{"if healthy " + node + "; then return 0; fi"}, lines...)
-	case workflows.StepWait:
+	case planning.StepWait:
 		return []string{"insist 180 " + own + " endpoint health"}
-	case workflows.StepCaughtUp:
+	case planning.StepCaughtUp:
 		return []string{"insist 900 " + own + " endpoint status"}
-	case workflows.StepStop:
+	case planning.StepStop:
 		return slices.Concat([]string{"still_broken " + node}, s.formatHealthChecks(node), lines, s.formatChecks(step, "prove-stopped.sh"))
-	case workflows.StepRemove:
+	case planning.StepRemove:
 		id := slices.Index(step.Commands[0].Command.Argv, "remove") + 1
 		return append(s.formatHealthChecks(node), "members=$("+via+" member list --command-timeout=30s)",
 			"case $members in", "\t*"+step.Commands[0].Command.Argv[id]+"*) "+lines[0]+" ;;", "esac")
-	case workflows.StepAdd:
+	case planning.StepAdd:
 		return []string{"members=$(" + via + " member list --command-timeout=30s)",
 			"case $members in", "\t*" + remote.Quote(s.peerURL(node)+",") + "*) ;;", "\t*) insist 45 " + lines[0] + " ;;", "esac"}
-	case workflows.StepEnv:
+	case planning.StepEnv:
 		return append([]string{"members=$(" + s.findHealthyEtcdctl(node) + " member list --command-timeout=30s)", "cluster=$(initial_cluster)"}, lines...)
-	case workflows.StepPromote:
+	case planning.StepPromote:
 		return []string{"members=$(" + via + " member list --command-timeout=30s)", "learner=$(learner_id)",
 			`if [ -n "$learner" ]; then insist 900 ` + via + ` member promote "$learner"; fi`}
 	case workflows.ProveStep:
 		return s.formatProof(step.Node)
-	case workflows.StepAddress, workflows.StepAPIEtcd, workflows.StepAPIOff, workflows.StepAside, workflows.StepCompact,
-		workflows.StepDefrag, workflows.StepKube, workflows.StepPlace, workflows.StepReloadAPI, workflows.StepStart, workflows.StepTestWrite:
+	case planning.StepAddress, planning.StepAPIEtcd, planning.StepAPIOff, planning.StepAside, planning.StepCompact,
+		planning.StepDefrag, planning.StepKube, planning.StepPlace, planning.StepReloadAPI, planning.StepStart, planning.StepTestWrite:
 	}
 	return lines
 }
@@ -267,7 +268,7 @@ func (s *writer) listRepairedNodes() []string {
 	var nodes []string
 	for _, stage := range s.plan.Stages {
 		for _, step := range stage.Steps {
-			if kind, node := workflows.About(step.ID); kind == workflows.StepStop || kind == workflows.StepRestart {
+			if kind, node := planning.About(step.ID); kind == planning.StepStop || kind == planning.StepRestart {
 				nodes = append(nodes, node)
 			}
 		}

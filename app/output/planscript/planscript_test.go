@@ -11,6 +11,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -22,9 +24,9 @@ func savedScript(t *testing.T, dir string) (script, called string) {
 	plan := engine.Plan{Procedure: "restart", Cluster: "prod", Tag: "20261103-140314", Title: msg.Raw("Restart etcd"), Stages: []engine.Stage{{
 		ID: "restart", Steps: []engine.Step{{ID: "restart/m1", Node: "m1", Title: msg.Raw("Restart etcd on m1"), Effect: remote.Change}},
 	}}}
-	facts := etcdops.Facts{Nodes: []etcdops.NodeFacts{{
+	facts := etcdops.Facts{Nodes: []nodeops.NodeFacts{{
 		Node: "m1", Address: "127.0.0.1", Reachable: true,
-		Env: etcdops.EnvFacts{Exists: true, Values: map[string]string{"ETCD_ADVERTISE_CLIENT_URLS": "http://127.0.0.1:1"}},
+		Env: etcdconf.EnvFacts{Exists: true, Values: map[string]string{"ETCD_ADVERTISE_CLIENT_URLS": "http://127.0.0.1:1"}},
 	}}}
 	write := func() ([]byte, error) {
 		var b bytes.Buffer

@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/app/practice/lab"
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -107,7 +108,7 @@ func (b *Backend) staysHealthy(ctx context.Context, a drills.Attempt) bool {
 		if ctx.Err() != nil {
 			return true
 		}
-		if err != nil || slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return !n.Endpoint.Healthy }) {
+		if err != nil || slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return !n.Endpoint.Healthy }) {
 			return false
 		}
 		select {

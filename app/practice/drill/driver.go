@@ -13,10 +13,13 @@ import (
 	"github.com/novatui/novatui/app/session/runner"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/stepkit"
 )
 
 // Driver starts, plays and ends drills, and prints what it does.
@@ -81,7 +84,7 @@ func (d Driver) prepareStaging(ctx context.Context, own *session.Session, s dril
 	case len(left) > 0:
 		return m, refuse("practice.another-run", "run", left[0].ID, "what", left[0].Title)
 	}
-	plan, err := own.Build(ctx, facts, v, workflows.Request{Procedure: etcdops.ProcedurePractice})
+	plan, err := own.Build(ctx, facts, v, planning.Request{Procedure: nodeops.ProcedurePractice})
 	if err != nil {
 		return m, runner.WrapRequestError(err)
 	}
@@ -161,7 +164,7 @@ func (d Driver) RollBack(ctx context.Context, own *session.Session, id string, t
 	if err != nil {
 		return err
 	}
-	if stored.Procedure != string(etcdops.ProcedurePractice) {
+	if stored.Procedure != string(nodeops.ProcedurePractice) {
 		return msg.WithHint(refuse("practice.not-a-drill", "run", id), msg.M("practice.hint.not-a-drill", "run", id))
 	}
 	prepared := Run{ID: id, Plan: stored, RollbackTerms: terms}
@@ -256,7 +259,7 @@ func (d Driver) approveRollback(ctx context.Context, own *session.Session, f etc
 			return approval, fmt.Errorf("%w: %w", clierr.ErrReported, err)
 		}
 	}
-	approval.Overrides = map[string]string{workflows.WritesGuard: workflows.OverridePhrase(workflows.WritesGuard, rollback.Cluster)}
+	approval.Overrides = map[string]string{workflows.WritesGuard: stepkit.OverridePhrase(workflows.WritesGuard, rollback.Cluster)}
 	return approval, nil
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/workflows"
@@ -74,7 +75,7 @@ func (d Driver) play(ctx context.Context, s drills.Scenario, desk *session.Desk,
 				return "", err
 			}
 		}
-		if v.State == etcdops.ClusterHealthy && v.Recommended.Procedure == etcdops.ProcedureNone {
+		if v.State == etcdops.ClusterHealthy && v.Recommended.Procedure == nodeops.ProcedureNone {
 			a.Proved = run > 0
 			break
 		}
@@ -107,7 +108,7 @@ func (d Driver) repair(ctx context.Context, desk *session.Desk, v etcdops.Verdic
 		<-run.Done()
 		return run.Wait().Err
 	case slices.Contains(s.Repairs, drills.Rollback):
-		plan, err := desk.Plan(ctx, backend.PlanRequest{Procedure: etcdops.ProcedureRollback, Run: runs[0].ID})
+		plan, err := desk.Plan(ctx, backend.PlanRequest{Procedure: nodeops.ProcedureRollback, Run: runs[0].ID})
 		if err != nil {
 			return fmt.Errorf("rolling back the repair: %w", err)
 		}
@@ -174,8 +175,8 @@ func (d Driver) beginRepair(ctx context.Context, l *lab.Lab, s drills.Scenario) 
 	if err != nil {
 		return err
 	}
-	request := backend.PlanRequest{Procedure: etcdops.Procedure(s.Begun.Procedure), Nodes: v.Recommended.Nodes}
-	if request.Procedure == etcdops.ProcedureRestore {
+	request := backend.PlanRequest{Procedure: nodeops.Procedure(s.Begun.Procedure), Nodes: v.Recommended.Nodes}
+	if request.Procedure == nodeops.ProcedureRestore {
 		files, err := desk.Snapshots(ctx)
 		if err != nil || len(files) == 0 {
 			return errors.Join(errors.New("there is no snapshot to restore"), err)
@@ -212,7 +213,7 @@ func solve(s drills.Scenario, v etcdops.Verdict) (cause, procedure string, err e
 	if len(v.Causes) > 0 {
 		cause = v.Causes[0].ID
 	}
-	if v.Recommended.Procedure == etcdops.ProcedureFixCause || s.Begun.Procedure != "" { // what is left to a person
+	if v.Recommended.Procedure == nodeops.ProcedureFixCause || s.Begun.Procedure != "" { // what is left to a person
 		procedure = s.Repairs[0]
 	}
 	if !slices.Contains(s.Causes, cause) || !slices.Contains(s.Repairs, procedure) {
@@ -225,15 +226,15 @@ func solve(s drills.Scenario, v etcdops.Verdict) (cause, procedure string, err e
 // chooseRepair returns the recommended repair, or the scenario's own where that is left to a person.
 func chooseRepair(s drills.Scenario, v etcdops.Verdict, assessed []backend.Assessed) backend.PlanRequest {
 	r := backend.PlanRequest{Procedure: v.Recommended.Procedure, Nodes: v.Recommended.Nodes, Recovery: v.Recommended.Recovery}
-	if r.Procedure == etcdops.ProcedureFixCause {
-		r.Procedure = etcdops.Procedure(s.Repairs[0])
+	if r.Procedure == nodeops.ProcedureFixCause {
+		r.Procedure = nodeops.Procedure(s.Repairs[0])
 		for _, one := range assessed {
 			if one.Procedure == r.Procedure {
 				r.Nodes, r.Gone = one.Nodes, one.Gone
 			}
 		}
 	}
-	if r.Procedure == etcdops.ProcedureRestore || r.Procedure == etcdops.ProcedureRebuild {
+	if r.Procedure == nodeops.ProcedureRestore || r.Procedure == nodeops.ProcedureRebuild {
 		r.SnapshotNode, r.Snapshot = nodepath.Split(v.Recommended.Snapshot)
 	}
 	if workflows.ScopeOf(r.Procedure) == workflows.OneNode && len(r.Nodes) > 1 {

@@ -18,7 +18,7 @@ import (
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -90,7 +90,7 @@ func printLoss(ctx context.Context, c output.Console, own *session.Session, f et
 	printSomeObjects(c, "+", d.Removed)
 }
 
-func printSomeObjects(c output.Console, sign string, all []objects.Object) {
+func printSomeObjects(c output.Console, sign string, all []kubeobject.Object) {
 	for _, o := range all[:min(len(all), maxLossShown)] {
 		c.Printf("  %s %s", sign, remote.OneLine(o.String()))
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
@@ -35,7 +36,7 @@ func MayContinue(facts etcdops.Facts, c etcdops.Copy) bool {
 		return false
 	}
 	facts.Copies.List = []etcdops.Copy{c}
-	return facts.CanReplay(etcdops.Snapshot{Node: c.Node, Path: c.Path})
+	return facts.CanReplay(nodeops.Snapshot{Node: c.Node, Path: c.Path})
 }
 
 func (r Request) isDirectory() bool {
@@ -124,7 +125,7 @@ func mayPrecedeSnapshots(err error) bool {
 }
 
 func hasFirstEntry(facts etcdops.Facts) bool {
-	return slices.ContainsFunc(facts.Nodes, func(n etcdops.NodeFacts) bool { return n.WAL.FirstEntry == 1 })
+	return slices.ContainsFunc(facts.Nodes, func(n nodeops.NodeFacts) bool { return n.WAL.FirstEntry == 1 })
 }
 
 // narrowTo returns the request for a chosen snapshot, and reports the choice.

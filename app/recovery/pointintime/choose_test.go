@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/app/recovery/replay"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func TestCandidatesPrecedeThePointAndAreContinued(t *testing.T) {
@@ -22,9 +23,9 @@ func TestCandidatesPrecedeThePointAndAreContinued(t *testing.T) {
 	list := []etcdops.Copy{
 		corrupt, untrusted, snapshot("m1", "30", 30), snapshot("m1", "20", 20), snapshot(etcdops.LocalNode, "20-local", 20), snapshot("m1", "10", 10),
 	}
-	node := etcdops.NodeFacts{Node: "m1", Reachable: true}
+	node := nodeops.NodeFacts{Node: "m1", Reachable: true}
 	node.WAL.FirstEntry = 15
-	facts := etcdops.Facts{Nodes: []etcdops.NodeFacts{node}}
+	facts := etcdops.Facts{Nodes: []nodeops.NodeFacts{node}}
 	for want, until := range map[string]replay.Target{
 		"30 20-local ": {Revision: 60}, "20-local ": {Time: time.Unix(25, 0)}, "": {Revision: 9},
 		"10 ": {Revision: 19}, // The replay says why it cannot be used.

@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/lineage"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
@@ -71,7 +72,7 @@ func Open(ctx context.Context, r Request) (state *State, err error) {
 // replayFromStart replays the WALs without a snapshot. It returns otherwise if they cannot lead to the point.
 func (r Request) replayFromStart(ctx context.Context, facts etcdops.Facts, otherwise error) (*State, error) {
 	r.report(msg.M("cmd.until.from-start"))
-	state, err := r.replayFrom(ctx, facts, nil, etcdops.Snapshot{})
+	state, err := r.replayFrom(ctx, facts, nil, nodeops.Snapshot{})
 	reason := findRefusal(err).Reason
 	switch {
 	case errors.Is(err, replay.ErrNeedsSnapshot) || reason == lineage.RevisionBefore || reason == lineage.TimeBefore:
@@ -113,7 +114,7 @@ func (r Request) replay(ctx context.Context, facts etcdops.Facts) (*State, error
 	return r.replayFrom(ctx, facts, base, snapshot)
 }
 
-func (r Request) replayFrom(ctx context.Context, facts etcdops.Facts, base session.Source, snapshot etcdops.Snapshot) (*State, error) {
+func (r Request) replayFrom(ctx context.Context, facts etcdops.Facts, base session.Source, snapshot nodeops.Snapshot) (*State, error) {
 	result, remove, err := rollforward.RunTemporary(ctx, rollforward.Request{
 		Conns: r.Session, Facts: facts, Dir: r.Dirs.Saved(), Snapshot: snapshot, Until: r.Until, Progress: r.Progress, OnVersion: r.OnVersion,
 	})
@@ -128,8 +129,8 @@ func (r Request) replayFrom(ctx context.Context, facts etcdops.Facts, base sessi
 }
 
 // inspect verifies the source, and describes it as a replay needs.
-func (r Request) inspect(ctx context.Context) (base session.Source, snapshot etcdops.Snapshot, err error) {
-	base, snapshot = r.Local, etcdops.Snapshot{Node: etcdops.LocalNode, Path: r.Local.Path}
+func (r Request) inspect(ctx context.Context) (base session.Source, snapshot nodeops.Snapshot, err error) {
+	base, snapshot = r.Local, nodeops.Snapshot{Node: etcdops.LocalNode, Path: r.Local.Path}
 	if r.Local.Path == "" {
 		if base, err = r.Session.Source(ctx, r.Name); err != nil {
 			return nil, snapshot, err

@@ -12,21 +12,22 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
 // Restore is the command that restores the new snapshot, with what to do before and after it.
 type Restore struct {
 	// Platform is empty unless the data shows one with a command of its own.
-	Platform etcdops.Platform `json:"platform,omitempty"`
+	Platform nodeops.Platform `json:"platform,omitempty"`
 	Before   string           `json:"before"`
 	Command  string           `json:"command"`
 	After    string           `json:"after"`
 }
 
 // findPlatform goes by the Node objects: by their kubelets' version, their OS image, or the prefix of their keys.
-func findPlatform(ctx context.Context, dir string, made rollforward.Recovered) etcdops.Platform {
-	for _, p := range []etcdops.Platform{etcdops.PlatformK3s, etcdops.PlatformRKE2} {
+func findPlatform(ctx context.Context, dir string, made rollforward.Recovered) nodeops.Platform {
+	for _, p := range []nodeops.Platform{nodeops.PlatformK3s, nodeops.PlatformRKE2} {
 		if strings.Contains(made.Content.Distro.Release, "+"+string(p)) {
 			return p
 		}
@@ -39,9 +40,9 @@ func findPlatform(ctx context.Context, dir string, made rollforward.Recovered) e
 	for key, node := range nodes {
 		switch {
 		case strings.HasPrefix(key, openShiftNodes):
-			return etcdops.PlatformOpenShift
+			return nodeops.PlatformOpenShift
 		case bytes.Contains(node, []byte("Talos (v")):
-			return etcdops.PlatformTalos
+			return nodeops.PlatformTalos
 		}
 	}
 	return ""
@@ -60,18 +61,18 @@ func findVersion(files *rollforward.Files, made rollforward.Recovered) string {
 
 func isEtcd34(version string) bool { return strings.HasPrefix(version, "3.4.") }
 
-func buildRestore(pr *msg.Printer, platform etcdops.Platform, version string, made rollforward.Recovered) Restore {
+func buildRestore(pr *msg.Printer, platform nodeops.Platform, version string, made rollforward.Recovered) Restore {
 	r := Restore{Platform: platform, After: pr.T("recover.restore.vendor")}
 	switch platform { //nolint:exhaustive // The others have no command for a bare snapshot.
-	case etcdops.PlatformK3s, etcdops.PlatformRKE2:
+	case nodeops.PlatformK3s, nodeops.PlatformRKE2:
 		program := string(platform)
 		r.Before = pr.T("recover.restore.rancher", "program", program)
 		// The restore renames etcd's directory, and fails without one.
 		r.Command = "mkdir -p -m 700 /var/lib/rancher/" + program + "/server/db/etcd && " + program +
 			` server --cluster-reset --server= --etcd-s3=false --cluster-reset-restore-path="$PWD"/` + remote.Quote(filepath.Base(made.Path))
-	case etcdops.PlatformTalos:
+	case nodeops.PlatformTalos:
 		r.Before, r.Command = pr.T("recover.restore.talos"), "talosctl -n NODE bootstrap --recover-from="+remote.Quote(made.Path)
-	case etcdops.PlatformOpenShift:
+	case nodeops.PlatformOpenShift:
 		r.Before = pr.T("recover.restore.openshift")
 		r.Command = "sudo -E ETCD_ETCDCTL_RESTORE_ENABLE_BUMP=true /usr/local/bin/cluster-restore.sh /home/core/BACKUP"
 	default:

@@ -24,6 +24,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/test/testkit/waltest"
 )
 
@@ -79,7 +80,7 @@ func restoreMember(t *testing.T, source etcddb.Copy, bump int64, serve func(*sto
 	sum, err := hashFile(t.Context(), source.Path)
 	check(t, err)
 	m.backup, m.record = etcddb.Read(backup), etcdops.RestoreRecord{
-		StartedBy: started.Add(time.Second), Founded: []string{etcdops.FounderID([]string{peer}, token)},
+		StartedBy: started.Add(time.Second), Founded: []string{etcdconf.FounderID([]string{peer}, token)},
 		Source: etcdops.RestoredSource{Revision: source.Revision}, SourceSHA256: sum, Bump: bump,
 	}
 	return m

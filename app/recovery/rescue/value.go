@@ -10,9 +10,9 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 const (
@@ -86,7 +86,7 @@ func (r *record) hasBlankSector() bool {
 	return false
 }
 
-func isKubernetesKey(key string) bool { return etcdops.ShortKey(key) != key }
+func isKubernetesKey(key string) bool { return nodeops.ShortKey(key) != key }
 
 // isCorrupt reports whether an API server could not read the value. One such object fails every list of its kind.
 func (r *record) isCorrupt() bool {

@@ -10,12 +10,13 @@ import (
 	"github.com/novatui/novatui/app/recovery/replay"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
 // addArchives adds to a job the WALs of the archive beside a snapshot on this machine, if there is one.
-func (s scratch) addArchives(ctx context.Context, snapshot etcdops.Snapshot, job *replay.Job) (archives []walarchive.Archive, notes []msg.Msg) {
+func (s scratch) addArchives(ctx context.Context, snapshot nodeops.Snapshot, job *replay.Job) (archives []walarchive.Archive, notes []msg.Msg) {
 	if snapshot.Node != etcdops.LocalNode {
 		return nil, nil
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/workflows"
 )
@@ -29,7 +30,7 @@ func findDiscarded(end newest, path string, withKeys bool) (*workflows.Discarded
 	if withKeys {
 		addPlainKeys(&d, listPlainKeys(from), listPlainKeys(to))
 	}
-	first := func(all []objects.Object) []objects.Object { return all[:min(len(all), maxDiscarded)] }
+	first := func(all []kubeobject.Object) []kubeobject.Object { return all[:min(len(all), maxDiscarded)] }
 	return &workflows.Discarded{
 		Revision: end.Revision, Counts: d.Count(),
 		Named: objects.Difference{Removed: first(d.Removed), Changed: first(d.Changed), Added: first(d.Added)},
@@ -40,7 +41,7 @@ func findDiscarded(end newest, path string, withKeys bool) (*workflows.Discarded
 func listPlainKeys(x etcddb.Index) map[string]etcddb.Change {
 	registry, keys := objects.Registry(x), map[string]etcddb.Change{}
 	for _, c := range x.Changes {
-		_, isObject := objects.Of(registry, c.Key)
+		_, isObject := kubeobject.Of(registry, c.Key)
 		isInternal := x.Kubernetes.Known() && (strings.HasPrefix(c.Key, registry+"/") || c.Key == "compact_rev_key")
 		if delete(keys, c.Key); !c.Deleted && !isObject && !isInternal {
 			keys[c.Key] = c
@@ -53,7 +54,7 @@ func addPlainKeys(d *objects.Difference, from, to map[string]etcddb.Change) {
 	all := maps.Clone(from)
 	maps.Copy(all, to)
 	for _, key := range slices.Sorted(maps.Keys(all)) {
-		switch o := (objects.Object{Kind: "key", Name: shortenKey(key)}); {
+		switch o := (kubeobject.Object{Kind: "key", Name: shortenKey(key)}); {
 		case to[key].Revision == 0:
 			d.Removed = append(d.Removed, o)
 		case from[key].Revision == 0:

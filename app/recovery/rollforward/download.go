@@ -18,6 +18,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	tempdir "github.com/novatui/novatui/internal/scratch"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/download"
@@ -54,7 +55,7 @@ func newScratch(conns etcdops.Conns, parent string) (scratch, error) {
 }
 
 // fetchSnapshot returns an uncompressed copy of a snapshot that was inspected.
-func (s scratch) fetchSnapshot(ctx context.Context, f etcdops.Facts, snapshot etcdops.Snapshot) (etcddb.Copy, error) {
+func (s scratch) fetchSnapshot(ctx context.Context, f etcdops.Facts, snapshot nodeops.Snapshot) (etcddb.Copy, error) {
 	file := snapshot.File()
 	if snapshot.Node != etcdops.LocalNode {
 		file = filepath.Join(s.dir, "downloaded")
@@ -74,7 +75,7 @@ func (s scratch) fetchSnapshot(ctx context.Context, f etcdops.Facts, snapshot et
 }
 
 // fetchWAL returns the WAL of a node, from the segment on that a replay after an index needs; nil if it has none.
-func (s scratch) fetchWAL(ctx context.Context, n etcdops.NodeFacts, after uint64) (scanned *raftlog.WAL, err error) {
+func (s scratch) fetchWAL(ctx context.Context, n nodeops.NodeFacts, after uint64) (scanned *raftlog.WAL, err error) {
 	from := n.WAL.Actual()
 	names, err := s.listSegments(ctx, n.Node, from)
 	if err != nil || len(names) == 0 {

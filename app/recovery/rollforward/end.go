@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // newest is a new snapshot that goes as far as its sources do.
@@ -106,7 +107,7 @@ func (n *newest) checkDatabases(ctx context.Context, from source, f etcdops.Fact
 // recordEnd notes in a result how far the log was applied, and what that leaves open.
 func (r *Result) recordEnd(applied replay.Result, doubts []lineage.Doubt) {
 	if r.Replay.Missing = applied.Missing; applied.Last.Index > 0 {
-		r.Replay.End = etcdops.LogFacts{Term: applied.Last.Term, Index: applied.Last.Index, ClusterID: strconv.FormatUint(applied.History.FindClusterID(), 16)}
+		r.Replay.End = nodeops.LogFacts{Term: applied.Last.Term, Index: applied.Last.Index, ClusterID: strconv.FormatUint(applied.History.FindClusterID(), 16)}
 		r.Caveats.Stale = applied.History.ListStale()
 	}
 	if r.Caveats.Checked = true; len(doubts) > 0 {

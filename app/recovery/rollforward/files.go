@@ -19,6 +19,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -192,7 +193,7 @@ func (f *Files) buildFacts() (facts etcdops.Facts) {
 	return facts
 }
 
-func (f *Files) readBase(_ context.Context, s etcdops.Snapshot) (etcddb.Copy, error) {
+func (f *Files) readBase(_ context.Context, s nodeops.Snapshot) (etcddb.Copy, error) {
 	for _, in := range f.Inputs {
 		if in.Name == s.Path && in.Database.Condition == etcddb.Whole {
 			return in.Database, nil
@@ -201,7 +202,7 @@ func (f *Files) readBase(_ context.Context, s etcdops.Snapshot) (etcddb.Copy, er
 	return etcddb.Copy{}, fs.ErrNotExist
 }
 
-func (f *Files) readListed(ctx context.Context, s etcdops.Snapshot) (etcddb.Copy, error) {
+func (f *Files) readListed(ctx context.Context, s nodeops.Snapshot) (etcddb.Copy, error) {
 	return f.readBase(ctx, s)
 }
 

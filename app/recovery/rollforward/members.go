@@ -5,10 +5,10 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
@@ -23,7 +23,7 @@ func RecoverMembers(ctx context.Context, r Request) (made Recovered, remove func
 	if err := ctx.Err(); err != nil {
 		return made, work.remove, err
 	}
-	isStopped := !slices.ContainsFunc(r.Facts.Nodes, func(n etcdops.NodeFacts) bool { return n.Endpoint.Healthy })
+	isStopped := !slices.ContainsFunc(r.Facts.Nodes, func(n nodeops.NodeFacts) bool { return n.Endpoint.Healthy })
 	made, err = files.Recover(ctx, Options{Out: filepath.Join(work.dir, "recovered.db"), History: files.Current, Stopped: isStopped, onlyMembers: true})
 	return made, work.remove, err
 }

@@ -14,10 +14,12 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // Newest is what the files of a cluster add to a source.
@@ -34,7 +36,7 @@ type Newest struct {
 type search struct {
 	Request
 	Newest
-	named etcdops.Snapshot
+	named nodeops.Snapshot
 	tried int
 }
 
@@ -47,13 +49,13 @@ func FindNewest(ctx context.Context, r Request, from workflows.Sources) (Newest,
 	for _, a := range []struct {
 		isWorthTrying bool
 		run           method
-		base          etcdops.Snapshot
+		base          nodeops.Snapshot
 	}{
 		{from.MayContinue, Run, from.Named},
 		{from.Newer.Path != "", Run, from.Newer},
 		{from.Archived.Path != "", Run, from.Archived},
 		{from.Newer.Path != "", adoptBase, from.Newer},
-		{from.MayRescue, Rescue, etcdops.Snapshot{}},
+		{from.MayRescue, Rescue, nodeops.Snapshot{}},
 	} {
 		if !a.isWorthTrying || s.isDone(a.base) {
 			continue
@@ -67,7 +69,7 @@ func FindNewest(ctx context.Context, r Request, from workflows.Sources) (Newest,
 
 // isDone reports whether a base cannot add to the best result. Only a result that is known to be complete rules out a
 // newer source or an archive, which a replay of another base has not read.
-func (s *search) isDone(base etcdops.Snapshot) bool {
+func (s *search) isDone(base nodeops.Snapshot) bool {
 	if base.Path != "" && s.Replay.CompleteAt.IsZero() {
 		return false
 	}
@@ -75,7 +77,7 @@ func (s *search) isDone(base etcdops.Snapshot) bool {
 }
 
 // try takes a method's result if that is newer than the best one. A refusal or a failure leaves the next method its turn.
-func (s *search) try(ctx context.Context, run method, base etcdops.Snapshot) error {
+func (s *search) try(ctx context.Context, run method, base nodeops.Snapshot) error {
 	r, isNamed := s.Request, base.Node == s.named.Node && base.Path == s.named.Path
 	r.Snapshot, r.Until = base, replay.Target{}
 	if s.tried++; s.Path != "" { // Two results of one second and revision would have the same name.
@@ -106,7 +108,7 @@ func (s *search) try(ctx context.Context, run method, base etcdops.Snapshot) err
 
 // compare returns a result that is newer than the best data so far, and deletes any other. Their contents decide,
 // because a higher revision may be of a history that a rollback has abandoned.
-func (s *search) compare(ctx context.Context, made Result, base etcdops.Snapshot) (Result, error) {
+func (s *search) compare(ctx context.Context, made Result, base nodeops.Snapshot) (Result, error) {
 	kept, err := s.readBest(ctx)
 	if err != nil {
 		return Result{}, errors.Join(err, made.Discard())
@@ -163,7 +165,7 @@ func adoptBase(ctx context.Context, r Request) (result Result, err error) {
 		return result, err
 	}
 	// No WAL was read to its end, so a corrupt database may still have more.
-	result = Result{Revision: base.Revision, Replay: workflows.Replay{BaseRevision: base.Revision}, fallsShort: true}
+	result = Result{Revision: base.Revision, Replay: planning.Replay{BaseRevision: base.Revision}, fallsShort: true}
 	result.Caveats = workflows.Caveats{Checked: true, Doubt: msg.M("recover.not-continued", "name", formatSource(r.Snapshot))}
 	result.Path = filepath.Join(r.Dir, fmt.Sprintf("replayed_%s_%s_%d.db", r.Name, time.Now().UTC().Format("2006-01-02_150405"), base.Revision))
 	asOf := cmp.Or(base.Kubernetes.AsOf, r.Snapshot.Modified)
@@ -173,7 +175,7 @@ func adoptBase(ctx context.Context, r Request) (result Result, err error) {
 	return result, nil
 }
 
-func formatSource(s etcdops.Snapshot) string {
+func formatSource(s nodeops.Snapshot) string {
 	if s.Node == etcdops.LocalNode {
 		return s.Path
 	}

@@ -14,8 +14,9 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
-	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // Method is how a snapshot was made from copied files.
@@ -132,7 +133,7 @@ func (r *recovery) tryBases(ctx context.Context, a attempt) error {
 		if err != nil {
 			return err
 		}
-		r.Dir, r.Snapshot = own.dir, etcdops.Snapshot{Path: base.Name, Modified: base.Database.Modified}
+		r.Dir, r.Snapshot = own.dir, nodeops.Snapshot{Path: base.Name, Modified: base.Database.Modified}
 		result, err := run(ctx, r.Request)
 		switch {
 		case ctx.Err() != nil:
@@ -208,7 +209,7 @@ func copyBase(ctx context.Context, r Request) (result Result, err error) {
 	if err != nil {
 		return result, err
 	}
-	result = Result{Path: end.path, Revision: end.Revision, Replay: workflows.Replay{BaseRevision: end.Revision}, fallsShort: end.fallsShort(doubts)}
+	result = Result{Path: end.path, Revision: end.Revision, Replay: planning.Replay{BaseRevision: end.Revision}, fallsShort: end.fallsShort(doubts)}
 	doubts[len(doubts)-1].Reason = msg.M("recover.not-continued", "name", r.Snapshot.Path) // The mildest says so of a rescue.
 	result.recordEnd(end.Result, doubts)
 	result.excess = end.excess

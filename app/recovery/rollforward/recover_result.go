@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows"
 )
@@ -138,7 +139,7 @@ func (r *Recovered) stateLoss(question, settle msg.Msg) {
 			r.Rescue.Complete = false
 		}
 	}
-	made := etcdops.Snapshot{Node: etcdops.LocalNode, Path: r.Content.Path, Revision: r.Revision, Modified: asOf}
+	made := nodeops.Snapshot{Node: etcdops.LocalNode, Path: r.Content.Path, Revision: r.Revision, Modified: asOf}
 	r.Loss = workflows.AssessLoss(etcdops.Facts{}, etcdops.Verdict{}, request, made, "")
 	r.Loss.Details = slices.DeleteFunc(r.Loss.Details, isAboutPlan)
 	if r.Loss.Kind == dataloss.Unknown && asOf.IsZero() { // That sentence needs a time.

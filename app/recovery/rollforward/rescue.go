@@ -18,6 +18,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/raftlog"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // rescueJob is one rescue, with what it has downloaded.
@@ -116,7 +117,7 @@ func (j *rescueJob) keep(made rescued, readAt time.Time) (result Result, err err
 	if len(doubts) > 0 && doubts[0].Gravity >= lineage.Evident {
 		made.report.MarkOutdated()
 	}
-	result = Result{Path: name + ".db", Revision: made.Revision, Replay: workflows.Replay{BaseRevision: made.base.Revision}, Rescue: summarize(made.report, name+".tsv")}
+	result = Result{Path: name + ".db", Revision: made.Revision, Replay: planning.Replay{BaseRevision: made.base.Revision}, Rescue: summarize(made.report, name+".tsv")}
 	result.recordEnd(made.Result, doubts)
 	result.Rescue.Complete, result.excess = len(doubts) == 0, made.excess
 	if result.Rescue.Complete && len(result.Rescue.ListDoubts()) == 0 {

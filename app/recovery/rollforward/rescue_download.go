@@ -17,6 +17,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 )
@@ -35,10 +36,10 @@ type database struct {
 	err error
 }
 
-func (s scratch) fetchDatabases(ctx context.Context, f etcdops.Facts, nodes []etcdops.NodeFacts) []database {
-	nodes = slices.DeleteFunc(slices.Clone(nodes), func(n etcdops.NodeFacts) bool { return !n.Reachable || !n.Data.HasDB })
+func (s scratch) fetchDatabases(ctx context.Context, f etcdops.Facts, nodes []nodeops.NodeFacts) []database {
+	nodes = slices.DeleteFunc(slices.Clone(nodes), func(n nodeops.NodeFacts) bool { return !n.Reachable || !n.Data.HasDB })
 	dbs := make([]database, len(nodes))
-	for i, err := range remote.Each(nodes, func(i int, n etcdops.NodeFacts) error {
+	for i, err := range remote.Each(nodes, func(i int, n nodeops.NodeFacts) error {
 		dbs[i].Source = rescue.Source{Name: n.Node, Path: filepath.Join(s.dir, fmt.Sprintf("member-%d.db", i))}
 		return s.fetchFile(ctx, f, n.Node, path.Join(n.Data.Actual(), "member/snap/db"), dbs[i].Path, n.Data.DBBytes+growthBytes)
 	}) {
@@ -101,11 +102,11 @@ func (j *rescueJob) fetchOlderSnapshots(ctx context.Context) iter.Seq[etcddb.Cop
 
 // listOlderSnapshots returns the newest snapshots that a restore would accept, and then the files that may be the source
 // of the restore with which the WALs begin. That is in the directory of the run, or is a database that the run has renamed.
-func listOlderSnapshots(f etcdops.Facts, h *lineage.History) (listed []etcdops.Snapshot) {
+func listOlderSnapshots(f etcdops.Facts, h *lineage.History) (listed []nodeops.Snapshot) {
 	restore, recorded := h.FindRestore(f.Copies.Restores)
 	for _, s := range dropOtherHistories(f.Snapshots()) {
 		mayBeSource := recorded && s.Revision == restore.Source.Revision
-		isRepeated := slices.ContainsFunc(listed, func(other etcdops.Snapshot) bool {
+		isRepeated := slices.ContainsFunc(listed, func(other nodeops.Snapshot) bool {
 			isSameData := other.Revision == s.Revision && (len(s.MemberIDs) == 0 || etcdops.ShareMember(other.MemberIDs, s.MemberIDs))
 			// Only a file's checksum identifies the source, so each that has its revision is worth a try.
 			return isSameData && (!mayBeSource || other.Path == s.Path)
@@ -120,17 +121,17 @@ func listOlderSnapshots(f etcdops.Facts, h *lineage.History) (listed []etcdops.S
 
 // dropOtherHistories leaves out the snapshots whose writes may have been discarded, if any is known to lead to the members'
 // history. Otherwise only their content can tell.
-func dropOtherHistories(all []etcdops.Snapshot) []etcdops.Snapshot {
-	if !slices.ContainsFunc(all, func(s etcdops.Snapshot) bool {
+func dropOtherHistories(all []nodeops.Snapshot) []nodeops.Snapshot {
+	if !slices.ContainsFunc(all, func(s nodeops.Snapshot) bool {
 		return s.Descent == etcddb.OfCurrent || s.Descent == etcddb.OfAncestor
 	}) {
 		return all
 	}
-	return slices.DeleteFunc(all, func(s etcdops.Snapshot) bool { return s.Descent == etcddb.OfOther })
+	return slices.DeleteFunc(all, func(s nodeops.Snapshot) bool { return s.Descent == etcddb.OfOther })
 }
 
 // readListed returns an uncompressed copy of a snapshot that was only listed, if its checksum is correct.
-func (n nodeSource) readListed(ctx context.Context, s etcdops.Snapshot) (base etcddb.Copy, err error) {
+func (n nodeSource) readListed(ctx context.Context, s nodeops.Snapshot) (base etcddb.Copy, err error) {
 	own := scratch{conns: n.work.conns}
 	if own.dir, err = os.MkdirTemp(n.work.dir, "snapshot-"); err != nil {
 		return base, err

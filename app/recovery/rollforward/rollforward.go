@@ -19,8 +19,10 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // Request names a snapshot that was inspected, and how far to replay it.
@@ -30,7 +32,7 @@ type Request struct {
 	// Dir gets the work files and the result, whose name contains Name.
 	Dir, Name string
 	// Snapshot is zero to start from the cluster's first entry. Then the error may be replay.ErrNeedsSnapshot.
-	Snapshot etcdops.Snapshot
+	Snapshot nodeops.Snapshot
 	Until    replay.Target
 	// Progress and OnVersion are as in replay.Job.
 	Progress  func(done, total uint64)
@@ -46,7 +48,7 @@ type Request struct {
 // Result is the new snapshot.
 type Result struct {
 	Path     string
-	Replay   workflows.Replay
+	Replay   planning.Replay
 	Caveats  workflows.Caveats
 	Revision int64
 	// Rescue is set only by Rescue.
@@ -98,7 +100,7 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 	}
 	notes, used := describeWALs(job.WALs, replayed.History)
 	result.Notes = slices.Concat(result.Notes, notes, describeReplay(replayed, used))
-	result.Revision, result.Replay = replayed.Revision, workflows.Replay{BaseRevision: replayed.Base.Revision, Moment: r.Until.Time}
+	result.Revision, result.Replay = replayed.Revision, planning.Replay{BaseRevision: replayed.Base.Revision, Moment: r.Until.Time}
 	result.Caveats.Warnings = replayed.Warnings
 	end := newest{Result: replayed, path: part}
 	doubts, err := work.checkEnd(ctx, r, job, &end, &result)
@@ -171,9 +173,9 @@ func (s scratch) checkEnd(ctx context.Context, r Request, job replay.Job, end *n
 }
 
 // fetchWALs returns the WALs that could be read, and a note for each node that has none.
-func (s scratch) fetchWALs(ctx context.Context, nodes []etcdops.NodeFacts, after uint64) (wals []*raftlog.WAL, notes []msg.Msg) {
+func (s scratch) fetchWALs(ctx context.Context, nodes []nodeops.NodeFacts, after uint64) (wals []*raftlog.WAL, notes []msg.Msg) {
 	wals = make([]*raftlog.WAL, len(nodes))
-	for i, err := range remote.Each(nodes, func(i int, n etcdops.NodeFacts) (err error) {
+	for i, err := range remote.Each(nodes, func(i int, n nodeops.NodeFacts) (err error) {
 		from := after
 		if n.WAL.FirstEntry == 1 { // It may have begun with a restore, and then the snapshot's index means nothing in it.
 			from = 0

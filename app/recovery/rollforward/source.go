@@ -9,13 +9,14 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // source has the files of a replay or a rescue: the nodes, or what was copied from them.
 type source interface {
 	// readBase returns a snapshot or a database, and readListed a snapshot with a checksum, as a plain file on this machine.
-	readBase(ctx context.Context, s etcdops.Snapshot) (etcddb.Copy, error)
-	readListed(ctx context.Context, s etcdops.Snapshot) (etcddb.Copy, error)
+	readBase(ctx context.Context, s nodeops.Snapshot) (etcddb.Copy, error)
+	readListed(ctx context.Context, s nodeops.Snapshot) (etcddb.Copy, error)
 	// readWALs returns at least the entries after an index, and a note for each member without a WAL.
 	readWALs(ctx context.Context, after uint64) ([]*raftlog.WAL, []msg.Msg)
 	readDatabases(ctx context.Context) []database
@@ -43,7 +44,7 @@ type nodeSource struct {
 	facts etcdops.Facts
 }
 
-func (n nodeSource) readBase(ctx context.Context, s etcdops.Snapshot) (etcddb.Copy, error) {
+func (n nodeSource) readBase(ctx context.Context, s nodeops.Snapshot) (etcddb.Copy, error) {
 	switch {
 	case s.Own, s.Kind == etcddb.Data, s.Kind == etcddb.Aside && s.ContentSHA256 == "":
 		return n.work.copyDatabase(ctx, n.facts, s)
@@ -62,7 +63,7 @@ func (n nodeSource) readDatabases(ctx context.Context) []database {
 }
 
 func (n nodeSource) readUncompared(ctx context.Context, made *newest) []database {
-	return n.work.fetchDatabases(ctx, n.facts, slices.DeleteFunc(slices.Clone(n.facts.Nodes), func(node etcdops.NodeFacts) bool {
+	return n.work.fetchDatabases(ctx, n.facts, slices.DeleteFunc(slices.Clone(n.facts.Nodes), func(node nodeops.NodeFacts) bool {
 		own, _ := n.facts.Copies.Of(node.Node)
 		return own.Condition == etcddb.Whole || node.Endpoint.Answers || made.History.ExcludesDatabase(node.Node)
 	}))

@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/app/recovery/replay"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // A rescued snapshot that is not exact carries its summary, so that a copy of the file needs a confirmation too. The
@@ -92,7 +93,7 @@ func readSummary(snapshot string) ([]byte, error) {
 
 // RecallRescue adds to a request what an earlier rescue has found about its snapshot, so that an inexact one needs its
 // confirmation however it was chosen.
-func RecallRescue(r workflows.Request) (workflows.Request, error) {
+func RecallRescue(r planning.Request) (planning.Request, error) {
 	if r.Rescue != nil || len(r.Snapshots) == 0 || r.Snapshots[0].Node != etcdops.LocalNode {
 		return r, nil
 	}

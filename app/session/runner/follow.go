@@ -16,6 +16,7 @@ import (
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/report"
 )
@@ -188,7 +189,7 @@ func (r Runner) printSummary(summary report.Summary, isDone bool) {
 	if r.Continues && isDone { // The next diagnosis is newer, and its fix needs no asking.
 		summary.Kubernetes = msg.Msg{}
 		summary.Todo = slices.DeleteFunc(summary.Todo, func(t report.Todo) bool {
-			return t.Procedure != "" && t.Procedure != etcdops.ProcedurePostRestore || t.IsCause
+			return t.Procedure != "" && t.Procedure != nodeops.ProcedurePostRestore || t.IsCause
 		})
 	}
 	var loss msg.Msg

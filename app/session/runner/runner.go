@@ -17,10 +17,12 @@ import (
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // Runner prints to its Console. Errors that it has explained there wrap clierr.ErrReported.
@@ -239,7 +241,7 @@ func (r Runner) explainStale(now engine.Plan, a engine.Approval, err error) erro
 }
 
 // formatPlanCommand returns the command line that plans a request again.
-func (r Runner) formatPlanCommand(request workflows.Request) string {
+func (r Runner) formatPlanCommand(request planning.Request) string {
 	words := []string{"novatui", "plan", string(request.Procedure)}
 	for _, node := range request.Nodes {
 		words = append(words, "--node", remote.Quote(node))
@@ -253,7 +255,7 @@ func (r Runner) formatPlanCommand(request workflows.Request) string {
 	if request.Cipher != "" {
 		words = append(words, "--cipher", request.Cipher)
 	}
-	if words = append(words, "--out", "new-plan.json"); request.Procedure == etcdops.ProcedureRollback {
+	if words = append(words, "--out", "new-plan.json"); request.Procedure == nodeops.ProcedureRollback {
 		words = []string{"novatui", "rollback", remote.Quote(request.Run), "--dry-run"}
 	}
 	return strings.TrimSpace(strings.Join(append(words, r.Origin.Flags()), " "))

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -43,7 +44,7 @@ func (r Runner) printState(facts etcdops.Facts) {
 		switch {
 		case !n.Reachable && !n.Endpoint.Answers:
 			unknown = append(unknown, n.Node)
-		case !n.Bare() && !n.Endpoint.Answers && n.Service.State == etcdops.ServiceStopped && len(n.Running) == 0:
+		case !n.Bare() && !n.Endpoint.Answers && n.Service.State == nodeops.ServiceStopped && len(n.Running) == 0:
 			stopped = append(stopped, n.Node)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/data/encryption"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/remote"
 )
@@ -27,7 +28,7 @@ func (k *Keyring) Diff(ctx context.Context, sources []session.Source, x []etcddb
 	if ctx.Err() != nil {
 		return d, ctx.Err()
 	}
-	d.Changed = slices.DeleteFunc(d.Changed, func(o objects.Object) bool { return same[o] })
+	d.Changed = slices.DeleteFunc(d.Changed, func(o kubeobject.Object) bool { return same[o] })
 	switch {
 	case k.Warn == nil:
 	case err != nil:
@@ -39,19 +40,19 @@ func (k *Keyring) Diff(ctx context.Context, sources []session.Source, x []etcddb
 }
 
 // listCandidates returns the changed objects that may be encrypted in either source, by their keys in etcd.
-func listCandidates(changed []objects.Object, x []etcddb.Index) map[string]objects.Object {
-	isChanged := make(map[objects.Object]bool, len(changed))
+func listCandidates(changed []kubeobject.Object, x []etcddb.Index) map[string]kubeobject.Object {
+	isChanged := make(map[kubeobject.Object]bool, len(changed))
 	for _, o := range changed {
 		isChanged[o] = !o.Fleeting()
 	}
-	candidates := map[string]objects.Object{}
+	candidates := map[string]kubeobject.Object{}
 	for _, index := range x {
 		registry := objects.Registry(index)
 		for _, c := range index.Changes {
 			if !c.Encrypted {
 				continue
 			}
-			if o, ok := objects.Of(registry, c.Key); ok && isChanged[o] {
+			if o, ok := kubeobject.Of(registry, c.Key); ok && isChanged[o] {
 				candidates[c.Key] = o
 			}
 		}
@@ -61,7 +62,7 @@ func listCandidates(changed []objects.Object, x []etcddb.Index) map[string]objec
 
 // compareValues returns the objects whose plaintext is the same although it is stored differently, and how many could not
 // be decrypted.
-func (k *Keyring) compareValues(ctx context.Context, sources []session.Source, candidates map[string]objects.Object) (same map[objects.Object]bool, unknown int, err error) {
+func (k *Keyring) compareValues(ctx context.Context, sources []session.Source, candidates map[string]kubeobject.Object) (same map[kubeobject.Object]bool, unknown int, err error) {
 	var values [2]encryption.Values
 	for _, err := range remote.Each(sources, func(i int, from session.Source) error {
 		selected, err := session.Select(ctx, from, etcddb.Selection{Prefixes: coverKeys(slices.Collect(maps.Keys(candidates)))})
@@ -72,16 +73,16 @@ func (k *Keyring) compareValues(ctx context.Context, sources []session.Source, c
 			return nil, 0, err
 		}
 	}
-	maps.DeleteFunc(candidates, func(key string, _ objects.Object) bool {
+	maps.DeleteFunc(candidates, func(key string, _ kubeobject.Object) bool {
 		return !isEncrypted(values[0][key]) && !isEncrypted(values[1][key])
 	})
 	for _, side := range values {
-		maps.DeleteFunc(side, func(key string, _ []byte) bool { return candidates[key] == objects.Object{} })
+		maps.DeleteFunc(side, func(key string, _ []byte) bool { return candidates[key] == kubeobject.Object{} })
 		if err := k.Decrypt(ctx, side, sources...); err != nil {
 			return nil, 0, err
 		}
 	}
-	same = map[objects.Object]bool{}
+	same = map[kubeobject.Object]bool{}
 	for key, o := range candidates {
 		if isEncrypted(values[0][key]) || isEncrypted(values[1][key]) {
 			unknown++

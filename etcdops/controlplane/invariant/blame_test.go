@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/invariant"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit"
 )
 
@@ -97,7 +98,7 @@ func TestNameOfTheEndpoint(t *testing.T) {
 	addServingName(t, nodes[0], vip)
 	addServingName(t, nodes[1], vip)
 	f = probeAll(t, nodes)
-	f.Nodes[0].Host.Addresses = append(f.Nodes[0].Host.Addresses, etcdops.AddressFacts{IP: vip, Bits: 32})
+	f.Nodes[0].Host.Addresses = append(f.Nodes[0].Host.Addresses, nodeops.AddressFacts{IP: vip, Bits: 32})
 	requireBlamed(t, f, "kube3 "+kube+"pki/apiserver.crt")
 }
 

@@ -20,6 +20,8 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/test/testkit"
 )
@@ -151,11 +153,11 @@ func newFacts(nodes []controlplane.Node) etcdops.Facts {
 	f := etcdops.Facts{CollectedAt: time.Now(), ControlPlane: controlplane.Facts{Nodes: nodes}}
 	for i := range nodes {
 		peer := "https://" + address(i) + ":2380"
-		f.Members = append(f.Members, etcdops.Member{Node: name(i), PeerURLs: []string{peer}})
-		f.Nodes = append(f.Nodes, etcdops.NodeFacts{
-			Node: name(i), Reachable: true, Platform: etcdops.PlatformKubeadm, Service: etcdops.ServiceFacts{Name: "static pod etcd"},
-			Host: etcdops.HostFacts{Hostname: name(i), Addresses: []etcdops.AddressFacts{{IP: address(i)}}},
-			Env:  etcdops.EnvFacts{Values: map[string]string{"ETCD_INITIAL_ADVERTISE_PEER_URLS": peer}},
+		f.Members = append(f.Members, nodeops.Member{Node: name(i), PeerURLs: []string{peer}})
+		f.Nodes = append(f.Nodes, nodeops.NodeFacts{
+			Node: name(i), Reachable: true, Platform: nodeops.PlatformKubeadm, Service: nodeops.ServiceFacts{Name: "static pod etcd"},
+			Host: nodeops.HostFacts{Hostname: name(i), Addresses: []nodeops.AddressFacts{{IP: address(i)}}},
+			Env:  etcdconf.EnvFacts{Values: map[string]string{"ETCD_INITIAL_ADVERTISE_PEER_URLS": peer}},
 		})
 	}
 	return f

@@ -18,6 +18,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // Kind names an invariant by the way in which it is violated.
@@ -125,7 +126,7 @@ func Check(f etcdops.Facts, together bool) Result {
 
 type cluster struct {
 	nodes    []*node
-	members  []etcdops.Member
+	members  []nodeops.Member
 	together bool
 	// parsed holds each certificate by its DER: most are compared with many others.
 	parsed map[string]*x509.Certificate
@@ -134,7 +135,7 @@ type cluster struct {
 type node struct {
 	controlplane.Node
 	cluster    *cluster
-	host       etcdops.NodeFacts
+	host       nodeops.NodeFacts
 	references []controlplane.Reference
 	// now is the node's clock when it was probed.
 	now time.Time

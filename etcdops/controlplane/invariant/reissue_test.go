@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit"
 )
 
@@ -24,8 +25,8 @@ func serve(f *etcdops.Facts) {
 	for i := range f.Nodes {
 		n, id := &f.Nodes[i], fmt.Sprint("a", i)
 		f.Members[i].ID, f.Members[i].Name = id, n.Node
-		n.Service.State, n.Host.Kubeadm = etcdops.ServiceRunning, "/usr/bin/kubeadm"
-		n.Endpoint = etcdops.EndpointFacts{Asked: true, Answers: true, Healthy: true, ClusterID: "c1", MemberID: id, LeaderID: "a0", Revision: 9000}
+		n.Service.State, n.Host.Kubeadm = nodeops.ServiceRunning, "/usr/bin/kubeadm"
+		n.Endpoint = nodeops.EndpointFacts{Asked: true, Answers: true, Healthy: true, ClusterID: "c1", MemberID: id, LeaderID: "a0", Revision: 9000}
 		plane := &f.ControlPlane.Nodes[i]
 		plane.Ready, plane.Read = controlplane.Reply{Status: 200}, controlplane.Reply{Status: 200}
 		// The fixture's certificates are valid for ten days, which would make all of them due.
@@ -116,7 +117,7 @@ func TestRenewFollowsTheBlame(t *testing.T) {
 			if strings.Join(got, "; ") != c.want {
 				t.Errorf("reissued %q, want %q", got, c.want)
 			}
-			renews := v.Recommended.Procedure == etcdops.ProcedureRenew && slices.Equal(v.Recommended.Nodes, []string{name(1)})
+			renews := v.Recommended.Procedure == nodeops.ProcedureRenew && slices.Equal(v.Recommended.Nodes, []string{name(1)})
 			if renews != (c.want != "") {
 				t.Errorf("recommended %+v, because of %+v", v.Recommended, v.Causes)
 			}

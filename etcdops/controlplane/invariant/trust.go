@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/pemcert"
 )
 
@@ -65,7 +65,7 @@ func (n *node) checkPeerCert() []violation {
 	}
 	for _, u := range parseURLFlag(m, "initial-advertise-peer-urls") {
 		// The peers dial what the member list has.
-		listed := slices.ContainsFunc(n.cluster.members, func(m etcdops.Member) bool { return slices.Contains(m.PeerURLs, u.String()) })
+		listed := slices.ContainsFunc(n.cluster.members, func(m nodeops.Member) bool { return slices.Contains(m.PeerURLs, u.String()) })
 		if listed && u.Scheme == "https" && len(n.cluster.members) > 1 && n.resolve(u.Hostname()) == n {
 			violations = append(violations, verifyName(cert, u.Hostname(), n.suspectFlag(m, "initial-advertise-peer-urls"))...)
 		}
@@ -183,7 +183,7 @@ func (n *node) listAPIServers(k kubeconfig) []*node {
 // another node has a certificate too.
 func (n *node) holdsFloating(host string) bool {
 	m, _ := n.Manifest(controlplane.APIServer)
-	added := slices.ContainsFunc(n.host.Host.Addresses, func(a etcdops.AddressFacts) bool { return a.IP == host && (a.Extra || a.Bits == 32) })
+	added := slices.ContainsFunc(n.host.Host.Addresses, func(a nodeops.AddressFacts) bool { return a.IP == host && (a.Extra || a.Bits == 32) })
 	return added && host != m.Value("advertise-address") &&
 		slices.ContainsFunc(n.listPeers(), func(peer *node) bool { return peer != n && peer.mayServeName(host) })
 }

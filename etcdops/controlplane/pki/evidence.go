@@ -6,18 +6,19 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // MayBeHarmless reports whether a fault is a name that the server certificate lacks, and no call was seen to fail for
 // it. Clients may reach the member by another name.
-func MayBeHarmless(n etcdops.NodeFacts, f Fault) bool {
+func MayBeHarmless(n nodeops.NodeFacts, f Fault) bool {
 	said := n.Endpoint.Error
 	return f.Kind == WrongName && f.Cert.Use == "server" && (!strings.Contains(said, "x509:") || strings.Contains(said, "has expired"))
 }
 
 // listFirmFaults returns a node's faults without those that may be harmless. A server certificate that is evidently
 // another machine's stays among them: it is for another node, or has the names of a wrong peer certificate.
-func listFirmFaults(f etcdops.Facts, n etcdops.NodeFacts) []Fault {
+func listFirmFaults(f etcdops.Facts, n nodeops.NodeFacts) []Fault {
 	all := FindFaults(f, n)
 	return slices.DeleteFunc(slices.Clone(all), func(fault Fault) bool {
 		return MayBeHarmless(n, fault) && !isForOtherNode(f, n, fault.Cert) && !slices.ContainsFunc(all, func(o Fault) bool {
@@ -28,11 +29,11 @@ func listFirmFaults(f etcdops.Facts, n etcdops.NodeFacts) []Fault {
 
 // listFaultsToRepair returns the faults that justify a new key. Every member is unhealthy once certificates have
 // expired, so what it has served with until then is held against no file.
-func listFaultsToRepair(f etcdops.Facts, n etcdops.NodeFacts) []Fault {
+func listFaultsToRepair(f etcdops.Facts, n nodeops.NodeFacts) []Fault {
 	return slices.DeleteFunc(listFirmFaults(f, n), func(fault Fault) bool {
 		c := fault.Cert
 		// Without a certificate of its own etcdctl borrows the member's, which need not be made for that.
-		borrowed := !OfMember(c) && slices.ContainsFunc(n.Certs, func(o etcdops.CertFacts) bool { return OfMember(o) && !IsCA(o) && o.Path == c.Path && o.Key == c.Key })
+		borrowed := !OfMember(c) && slices.ContainsFunc(n.Certs, func(o nodeops.CertFacts) bool { return OfMember(o) && !IsCA(o) && o.Path == c.Path && o.Key == c.Key })
 		unused := c.Use == "peer" && !hasTLSPeers(f, n)
 		switch fault.Kind {
 		case WrongName, WrongUsage:
@@ -46,28 +47,28 @@ func listFaultsToRepair(f etcdops.Facts, n etcdops.NodeFacts) []Fault {
 }
 
 // listSoleNames returns those of a node's own names that no other node has too.
-func listSoleNames(f etcdops.Facts, n etcdops.NodeFacts) []string {
+func listSoleNames(f etcdops.Facts, n nodeops.NodeFacts) []string {
 	return slices.DeleteFunc(listOwnNames(f, n), func(name string) bool {
-		return slices.ContainsFunc(f.Nodes, func(o etcdops.NodeFacts) bool { return o.Node != n.Node && slices.Contains(listOwnNames(f, o), name) })
+		return slices.ContainsFunc(f.Nodes, func(o nodeops.NodeFacts) bool { return o.Node != n.Node && slices.Contains(listOwnNames(f, o), name) })
 	})
 }
 
 // isForOtherNode reports whether a certificate is valid for another node, and not for this one.
-func isForOtherNode(f etcdops.Facts, n etcdops.NodeFacts, c etcdops.CertFacts) bool {
-	return !CoversNode(c, listSoleNames(f, n)) && slices.ContainsFunc(f.Nodes, func(o etcdops.NodeFacts) bool { return CoversNode(c, listSoleNames(f, o)) })
+func isForOtherNode(f etcdops.Facts, n nodeops.NodeFacts, c nodeops.CertFacts) bool {
+	return !CoversNode(c, listSoleNames(f, n)) && slices.ContainsFunc(f.Nodes, func(o nodeops.NodeFacts) bool { return CoversNode(c, listSoleNames(f, o)) })
 }
 
 // isIssuedHere reports whether the cluster's CA signed a certificate for this node, so that its names are worth keeping.
-func (p nodePlanner) isIssuedHere(c etcdops.CertFacts) bool {
+func (p nodePlanner) isIssuedHere(c nodeops.CertFacts) bool {
 	misnamed := slices.ContainsFunc(p.faults, func(f Fault) bool { return f.Kind == WrongName && f.Cert.Path == c.Path })
 	return isSignedBy(c, findRightCA(p.facts, p.node, c.Use)) &&
 		(CoversNode(c, listSoleNames(p.facts, p.node)) || !misnamed && !isForOtherNode(p.facts, p.node, c) && !p.isCopy(c))
 }
 
 // isCopy reports whether another file, on any node, has the same certificate.
-func (p nodePlanner) isCopy(c etcdops.CertFacts) bool {
-	return slices.ContainsFunc(p.facts.Nodes, func(n etcdops.NodeFacts) bool {
-		return slices.ContainsFunc(n.Certs, func(o etcdops.CertFacts) bool { return (n.Node != p.node.Node || o.Path != c.Path) && SameCerts(o, c) })
+func (p nodePlanner) isCopy(c nodeops.CertFacts) bool {
+	return slices.ContainsFunc(p.facts.Nodes, func(n nodeops.NodeFacts) bool {
+		return slices.ContainsFunc(n.Certs, func(o nodeops.CertFacts) bool { return (n.Node != p.node.Node || o.Path != c.Path) && SameCerts(o, c) })
 	})
 }
 

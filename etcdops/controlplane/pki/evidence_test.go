@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/pemcert"
 	"github.com/novatui/novatui/test/testkit"
 )
@@ -19,7 +20,7 @@ func (s scene) sign(name string, hosts ...string) *testkit.Cert {
 	return s.ca.Issue(s.t, testkit.CertSpec{Name: name, Hosts: hosts, Until: year})
 }
 
-func loseKey(c *etcdops.CertFacts) { c.Error, c.Defect = "no key", pemcert.KeyMissing }
+func loseKey(c *nodeops.CertFacts) { c.Error, c.Defect = "no key", pemcert.KeyMissing }
 
 func expectRepair(t *testing.T, f etcdops.Facts, want string, nodes ...string) pki.Repair {
 	t.Helper()
@@ -157,7 +158,7 @@ func TestUnusedPeerCertificateIsNotBlamed(t *testing.T) {
 		f := s.collect()
 		f.Nodes[0].Endpoint.Healthy = true
 		for i := range c.members {
-			f.Members = append(f.Members, etcdops.Member{Node: everyNode[i], PeerURLs: []string{c.scheme + "://" + ip(i) + ":2380"}})
+			f.Members = append(f.Members, nodeops.Member{Node: everyNode[i], PeerURLs: []string{c.scheme + "://" + ip(i) + ":2380"}})
 		}
 		if got := pki.FindFaults(f, f.Nodes[0]); len(got) != c.faults {
 			t.Errorf("%+v: %d faults", c, len(got))
@@ -170,7 +171,7 @@ func TestSourceAddressBehindNAT(t *testing.T) {
 	s.disks[0]["peer"], s.disks[1]["peer"], s.disks[2]["peer"] = s.sign("cp1", ip(0), "10.0.0.1"), nil, nil
 	f := s.collect()
 	for i := range f.Nodes {
-		f.Nodes[i].Host.Addresses = []etcdops.AddressFacts{
+		f.Nodes[i].Host.Addresses = []nodeops.AddressFacts{
 			{IP: fmt.Sprint("10.0.0.", i+1), Device: "eth0"}, {IP: "10.0.0.100", Device: "eth0", Extra: true}, {IP: "172.17.0.1", Device: "docker0"},
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/internal/pemcert"
 )
@@ -37,30 +38,30 @@ const (
 // Fault is something wrong with a certificate, its key, or a CA file.
 type Fault struct {
 	Kind Kind
-	Cert etcdops.CertFacts
+	Cert nodeops.CertFacts
 	// Lacks is the name or the key usage that the certificate should have.
 	Lacks string
 }
 
 // IsCA reports whether a file holds the certificates of CAs.
-func IsCA(c etcdops.CertFacts) bool { return c.Use == "ca" || strings.HasSuffix(c.Use, "-ca") }
+func IsCA(c nodeops.CertFacts) bool { return c.Use == "ca" || strings.HasSuffix(c.Use, "-ca") }
 
 // OfMember reports whether etcd itself shows a certificate, to clients or to other members, or trusts by it. The others
 // are those with which etcd is asked.
-func OfMember(c etcdops.CertFacts) bool {
+func OfMember(c nodeops.CertFacts) bool {
 	return !slices.Contains([]string{"client", "api", "kube", "tool"}, c.Use)
 }
 
-func findCert(n etcdops.NodeFacts, use string) (etcdops.CertFacts, bool) {
-	if at := slices.IndexFunc(n.Certs, func(c etcdops.CertFacts) bool { return c.Use == use }); at >= 0 {
+func findCert(n nodeops.NodeFacts, use string) (nodeops.CertFacts, bool) {
+	if at := slices.IndexFunc(n.Certs, func(c nodeops.CertFacts) bool { return c.Use == use }); at >= 0 {
 		return n.Certs[at], true
 	}
-	return etcdops.CertFacts{}, false
+	return nodeops.CertFacts{}, false
 }
 
 // FindFaults returns the faults of a node, those of its CAs first. A file with several uses is judged for each.
 // Expiry is no fault here, and Kubernetes' own certificates are left to package invariant.
-func FindFaults(f etcdops.Facts, n etcdops.NodeFacts) []Fault {
+func FindFaults(f etcdops.Facts, n nodeops.NodeFacts) []Fault {
 	var cas, leaves []Fault
 	for _, c := range n.Certs {
 		switch {
@@ -80,8 +81,8 @@ func FindFaults(f etcdops.Facts, n etcdops.NodeFacts) []Fault {
 
 // mayLack reports whether a file that could not be used counts against a node. A healthy member may see other files
 // than the probe does, unless its peers' files were seen.
-func mayLack(f etcdops.Facts, n etcdops.NodeFacts, c etcdops.CertFacts) bool {
-	return !n.Endpoint.Healthy || c.Defect != "" && slices.ContainsFunc(f.Nodes, func(peer etcdops.NodeFacts) bool {
+func mayLack(f etcdops.Facts, n nodeops.NodeFacts, c nodeops.CertFacts) bool {
+	return !n.Endpoint.Healthy || c.Defect != "" && slices.ContainsFunc(f.Nodes, func(peer nodeops.NodeFacts) bool {
 		theirs, ok := findCert(peer, c.Use)
 		return ok && theirs.Error == ""
 	})
@@ -100,7 +101,7 @@ func classifyDefect(d pemcert.Defect) Kind {
 // neededUsages says that members are client and server to each other (etcd's transport security guide). Go checks both.
 var neededUsages = map[string][]string{"peer": {"server", "client"}, "server": {"server"}, "client": {"client"}}
 
-func checkLeaf(f etcdops.Facts, n etcdops.NodeFacts, c etcdops.CertFacts) []Fault {
+func checkLeaf(f etcdops.Facts, n nodeops.NodeFacts, c nodeops.CertFacts) []Fault {
 	var faults []Fault
 	// A member that takes part in a quorum proves that its certificates fit, but for one that changed under open connections.
 	proved := n.Endpoint.Healthy && !isShownToPeers(f, n, c)
@@ -122,7 +123,7 @@ func checkLeaf(f etcdops.Facts, n etcdops.NodeFacts, c etcdops.CertFacts) []Faul
 	return append(faults, checkNames(f, n, c)...)
 }
 
-func checkNames(f etcdops.Facts, n etcdops.NodeFacts, c etcdops.CertFacts) (faults []Fault) {
+func checkNames(f etcdops.Facts, n nodeops.NodeFacts, c nodeops.CertFacts) (faults []Fault) {
 	if _, moved := n.Moved(); moved { // Its addresses are about to change.
 		return nil
 	}
@@ -139,24 +140,24 @@ func checkNames(f etcdops.Facts, n etcdops.NodeFacts, c etcdops.CertFacts) (faul
 }
 
 // isShownToPeers reports whether c is a peer certificate that was read and is in use.
-func isShownToPeers(f etcdops.Facts, n etcdops.NodeFacts, c etcdops.CertFacts) bool {
+func isShownToPeers(f etcdops.Facts, n nodeops.NodeFacts, c nodeops.CertFacts) bool {
 	return c.Use == "peer" && len(c.DER) > 0 && hasTLSPeers(f, n)
 }
 
 // hasTLSPeers reports whether a member shows its peer certificate to anybody. Flags may be left over, and a single
 // member has no peers.
-func hasTLSPeers(f etcdops.Facts, n etcdops.NodeFacts) bool {
+func hasTLSPeers(f etcdops.Facts, n nodeops.NodeFacts) bool {
 	return cmp.Or(len(f.Members), len(f.Nodes)) > 1 && len(listDialled(f, n, "peer")) > 0
 }
 
 // isSignedBy reports whether a certificate is known to chain to a CA file.
-func isSignedBy(c, ca etcdops.CertFacts) bool {
+func isSignedBy(c, ca nodeops.CertFacts) bool {
 	certs := ParseDER(c.DER)
 	return len(certs) > 0 && pemcert.VerifyChain(certs, ParseDER(ca.DER))
 }
 
 // isUntrusted reports whether the cluster's CA did not sign a certificate. It is false where that CA is unknown.
-func isUntrusted(f etcdops.Facts, n etcdops.NodeFacts, c etcdops.CertFacts) bool {
+func isUntrusted(f etcdops.Facts, n nodeops.NodeFacts, c nodeops.CertFacts) bool {
 	own, known := n.TrustOf(c.Use)
 	if !known || own.Error == "" && !isWrongCA(f, n, own) {
 		return c.ChainOK != nil && !*c.ChainOK
@@ -179,7 +180,7 @@ func ParseDER(ders [][]byte) []*x509.Certificate {
 
 // listDialled returns the hosts at which the server or the peer certificate of a node is asked for. The members dial
 // each other as the member list says, whatever the flags are.
-func listDialled(f etcdops.Facts, n etcdops.NodeFacts, use string) []string {
+func listDialled(f etcdops.Facts, n nodeops.NodeFacts, use string) []string {
 	m, _ := f.MemberOf(n.Node)
 	switch {
 	case use == "server" && n.Endpoint.AdvertisedError != "": // The advertised URL is more suspect than the certificate.
@@ -211,19 +212,19 @@ func ListHosts(urls ...string) []string {
 
 // isMistyped reports whether an advertised client address is more suspect than the certificate: the node does not have
 // that address, and the certificate has one of the node's.
-func isMistyped(n etcdops.NodeFacts, c etcdops.CertFacts, host string) bool {
+func isMistyped(n nodeops.NodeFacts, c nodeops.CertFacts, host string) bool {
 	ip, err := netip.ParseAddr(host)
 	return c.Use == "server" && err == nil && !ip.IsLoopback() && !n.HasAddress(host) &&
-		slices.ContainsFunc(n.Host.Addresses, func(a etcdops.AddressFacts) bool { return CoversHost(c, a.IP) })
+		slices.ContainsFunc(n.Host.Addresses, func(a nodeops.AddressFacts) bool { return CoversHost(c, a.IP) })
 }
 
 // CoversHost reports whether a certificate is valid for a host.
-func CoversHost(c etcdops.CertFacts, host string) bool {
+func CoversHost(c nodeops.CertFacts, host string) bool {
 	return slices.ContainsFunc(c.SANs, func(san string) bool { return matchHost(san, host) })
 }
 
 // CoversNode reports whether a certificate is valid for one of a node's names. The loopback is that of every node.
-func CoversNode(c etcdops.CertFacts, names []string) bool {
+func CoversNode(c nodeops.CertFacts, names []string) bool {
 	return slices.ContainsFunc(names, func(name string) bool { return !isLoopback(name) && CoversHost(c, name) })
 }
 
@@ -249,11 +250,11 @@ func matchHost(san, host string) bool {
 // CA is a CA file on a node.
 type CA struct {
 	Node string
-	Cert etcdops.CertFacts
+	Cert nodeops.CertFacts
 }
 
 // SameCerts reports whether two files have the same certificates.
-func SameCerts(a, b etcdops.CertFacts) bool { return slices.EqualFunc(a.DER, b.DER, bytes.Equal) }
+func SameCerts(a, b nodeops.CertFacts) bool { return slices.EqualFunc(a.DER, b.DER, bytes.Equal) }
 
 // FindAgreedCA returns the cluster's CA file for a use: the one that a majority of the nodes has, or that all have which
 // have one if it fits the certificates of the others.
@@ -276,7 +277,7 @@ func FindAgreedCA(f etcdops.Facts, use string) (CA, bool) {
 	for _, candidate := range files {
 		same := slices.DeleteFunc(slices.Clone(files), func(o CA) bool { return !SameCerts(o.Cert, candidate.Cert) })
 		agreed := majority.IsReached(len(same), voters) ||
-			len(same)+lacking == voters && !slices.ContainsFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return hasLostOtherCA(n, use, candidate.Cert) })
+			len(same)+lacking == voters && !slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return hasLostOtherCA(n, use, candidate.Cert) })
 		if agreed && !signsNothing(f, same...) {
 			return candidate, true
 		}
@@ -285,22 +286,22 @@ func FindAgreedCA(f etcdops.Facts, use string) (CA, bool) {
 }
 
 // hasLostOtherCA reports whether a node lacks its CA file for a use, and has certificates for it of which ca signed none.
-func hasLostOtherCA(n etcdops.NodeFacts, use string, ca etcdops.CertFacts) bool {
+func hasLostOtherCA(n nodeops.NodeFacts, use string, ca nodeops.CertFacts) bool {
 	lost, _ := findCert(n, use)
 	if lost.Defect == "" {
 		return false
 	}
-	leaves := slices.DeleteFunc(slices.Clone(n.Certs), func(c etcdops.CertFacts) bool {
+	leaves := slices.DeleteFunc(slices.Clone(n.Certs), func(c nodeops.CertFacts) bool {
 		trusted, _ := n.TrustOf(c.Use)
 		return len(c.DER) == 0 || trusted.Path != lost.Path
 	})
-	return len(leaves) > 0 && !slices.ContainsFunc(leaves, func(c etcdops.CertFacts) bool { return isSignedBy(c, ca) })
+	return len(leaves) > 0 && !slices.ContainsFunc(leaves, func(c nodeops.CertFacts) bool { return isSignedBy(c, ca) })
 }
 
 // signsNothing reports whether copies of a CA reject all the certificates that are verified with them. A single
 // certificate is no evidence, because it may be the wrong file itself.
 func signsNothing(f etcdops.Facts, copies ...CA) bool {
-	var rejected []etcdops.CertFacts
+	var rejected []nodeops.CertFacts
 	for _, ca := range copies {
 		n, _ := f.NodeByName(ca.Node)
 		for _, c := range n.Certs {
@@ -309,7 +310,7 @@ func signsNothing(f etcdops.Facts, copies ...CA) bool {
 			case c.ChainOK == nil || trusted.Path != ca.Cert.Path:
 			case *c.ChainOK:
 				return false
-			case !slices.ContainsFunc(rejected, func(o etcdops.CertFacts) bool { return SameCerts(o, c) }):
+			case !slices.ContainsFunc(rejected, func(o nodeops.CertFacts) bool { return SameCerts(o, c) }):
 				rejected = append(rejected, c)
 			}
 		}
@@ -319,7 +320,7 @@ func signsNothing(f etcdops.Facts, copies ...CA) bool {
 
 // isWrongCA reports whether a CA file that parses has no CA in common with the cluster's or, where that is unknown,
 // has signed nothing. Files that overlap are those of a rotation.
-func isWrongCA(f etcdops.Facts, n etcdops.NodeFacts, ca etcdops.CertFacts) bool {
+func isWrongCA(f etcdops.Facts, n nodeops.NodeFacts, ca nodeops.CertFacts) bool {
 	if n.Endpoint.Healthy || len(ca.DER) == 0 {
 		return false
 	}

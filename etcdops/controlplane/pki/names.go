@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // DefaultValidity is kubeadm's. It applies where no peer has a certificate to follow.
@@ -15,8 +16,8 @@ const DefaultValidity = 365 * 24 * time.Hour
 
 // model is a peer's certificate in which no fault was found.
 type model struct {
-	node etcdops.NodeFacts
-	cert etcdops.CertFacts
+	node nodeops.NodeFacts
+	cert nodeops.CertFacts
 }
 
 func (p nodePlanner) listModels(use string) []model {
@@ -32,7 +33,7 @@ func (p nodePlanner) listModels(use string) []model {
 }
 
 // adopt returns the subject and the names of a model, with this node's names in place of the peer's.
-func (p nodePlanner) adopt(like model) etcdops.CertSpec {
+func (p nodePlanner) adopt(like model) nodeops.CertSpec {
 	words := map[string]string{}
 	for pair := range slices.Chunk(pairNames(like.node, p.node), 2) {
 		words[pair[0]] = cmp.Or(words[pair[0]], pair[1])
@@ -42,15 +43,15 @@ func (p nodePlanner) adopt(like model) etcdops.CertSpec {
 			words[from[0]] = cmp.Or(words[from[0]], to[0])
 		}
 	}
-	return etcdops.CertSpec{Subject: like.cert.Name, SANs: like.cert.SANs}.Renamed(words)
+	return nodeops.CertSpec{Subject: like.cert.Name, SANs: like.cert.SANs}.Renamed(words)
 }
 
 // describeCert returns the certificate that takes the place of c, which has all the uses. It reports false if no subject
 // and names are known that etcd accepts.
-func (p nodePlanner) describeCert(c etcdops.CertFacts, uses []string) (etcdops.CertSpec, bool) {
+func (p nodePlanner) describeCert(c nodeops.CertFacts, uses []string) (nodeops.CertSpec, bool) {
 	ca, _ := p.node.TrustOf(c.Use)
-	s := etcdops.CertSpec{Use: c.Use, Path: c.Path, Key: c.Key, CA: ca.Path, Usages: []string{"client"}, Valid: DefaultValidity, Owner: p.findOwner()}
-	if p.facts.Expired(p.node, etcdops.CertFacts{NotAfter: c.NotAfter.Add(-etcdops.CertSoon)}) {
+	s := nodeops.CertSpec{Use: c.Use, Path: c.Path, Key: c.Key, CA: ca.Path, Usages: []string{"client"}, Valid: DefaultValidity, Owner: p.findOwner()}
+	if p.facts.Expired(p.node, nodeops.CertFacts{NotAfter: c.NotAfter.Add(-etcdops.CertSoon)}) {
 		s.After = c.NotAfter
 	}
 	models := p.listModels(c.Use)
@@ -84,7 +85,7 @@ var kubeadmUsers = map[string]string{"api": "kube-apiserver-etcd-client", "tool"
 
 // listSubjects returns the subjects that a new certificate may have, the best first. A client's common name may be a
 // user of etcd, so it is never made up.
-func (p nodePlanner) listSubjects(c etcdops.CertFacts, uses []string, models []model) [][]string {
+func (p nodePlanner) listSubjects(c nodeops.CertFacts, uses []string, models []model) [][]string {
 	var subjects [][]string
 	if len(c.Name) > 0 && p.isIssuedHere(c) && !p.isCopy(c) {
 		subjects = append(subjects, slices.Clone(c.Name))
@@ -134,20 +135,20 @@ var configKeys = map[string]string{
 	peerAllowedCN: "ETCD_PEER_ALLOWED_CN", peerAllowedHostname: "ETCD_PEER_ALLOWED_HOSTNAME", clientAllowedHostname: "ETCD_ALLOWED_HOSTNAME",
 }
 
-func listAllowed(n etcdops.NodeFacts, setting string) []string {
+func listAllowed(n nodeops.NodeFacts, setting string) []string {
 	listed := strings.Fields(strings.Trim(n.Env.Values[configKeys[setting]], "[]"))
 	return append(listed, strings.FieldsFunc(n.Env.Values[setting], func(r rune) bool { return r == ',' })...)
 }
 
 // isAllowed reports whether the settings of all members let a certificate in.
-func (p nodePlanner) isAllowed(s etcdops.CertSpec, uses []string) bool {
+func (p nodePlanner) isAllowed(s nodeops.CertSpec, uses []string) bool {
 	passes := func(setting string, has func(string) bool) bool {
-		return !slices.ContainsFunc(p.facts.Nodes, func(n etcdops.NodeFacts) bool {
+		return !slices.ContainsFunc(p.facts.Nodes, func(n nodeops.NodeFacts) bool {
 			allowed := listAllowed(n, setting)
 			return len(allowed) > 0 && !slices.ContainsFunc(allowed, has)
 		})
 	}
-	hasHost := func(host string) bool { return CoversHost(etcdops.CertFacts{SANs: s.SANs}, host) }
+	hasHost := func(host string) bool { return CoversHost(nodeops.CertFacts{SANs: s.SANs}, host) }
 	if slices.Contains(uses, "peer") {
 		return passes(peerAllowedHostname, hasHost) && passes(peerAllowedCN, func(cn string) bool { return slices.Contains(s.Subject, "CN="+cn) })
 	}
@@ -155,7 +156,7 @@ func (p nodePlanner) isAllowed(s etcdops.CertSpec, uses []string) bool {
 }
 
 // listOwnNames returns the names and addresses of a node's member, from its URLs and the member list.
-func listOwnNames(f etcdops.Facts, n etcdops.NodeFacts) []string {
+func listOwnNames(f etcdops.Facts, n nodeops.NodeFacts) []string {
 	m, _ := f.MemberOf(n.Node)
 	listened := strings.Split(n.Env.Values["ETCD_LISTEN_CLIENT_URLS"]+","+n.Env.Values["ETCD_LISTEN_PEER_URLS"], ",")
 	return append(ListHosts(slices.Concat(n.Env.ClientURLs(), n.Env.PeerURLs(), m.PeerURLs, listened)...), n.Host.Hostname)
@@ -182,15 +183,15 @@ func (p nodePlanner) listNames(models []model) []string {
 
 // listFixedAddresses returns the addresses from which a node may call its peers. Behind NAT none of its URLs has them,
 // and yet etcd looks for the caller's address in its certificate (client/pkg/transport, checkCertSAN).
-func listFixedAddresses(n etcdops.NodeFacts) []etcdops.AddressFacts {
-	return slices.DeleteFunc(slices.Clone(n.Host.Addresses), func(a etcdops.AddressFacts) bool {
+func listFixedAddresses(n nodeops.NodeFacts) []nodeops.AddressFacts {
+	return slices.DeleteFunc(slices.Clone(n.Host.Addresses), func(a nodeops.AddressFacts) bool {
 		ip, err := netip.ParseAddr(a.IP)
 		return err != nil || !ip.IsGlobalUnicast() || a.Extra
 	})
 }
 
 // matchAddresses returns this node's addresses of the family of a peer's: those on a device of the same name, if it has any.
-func (p nodePlanner) matchAddresses(theirs etcdops.AddressFacts) []string {
+func (p nodePlanner) matchAddresses(theirs nodeops.AddressFacts) []string {
 	var family, device []string
 	for _, a := range listFixedAddresses(p.node) {
 		if strings.Contains(a.IP, ":") != strings.Contains(theirs.IP, ":") {

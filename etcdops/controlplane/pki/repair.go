@@ -7,22 +7,23 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // Reissue is a certificate that is issued with a new key.
 type Reissue struct {
 	Node string
 	// Spec has an empty Owner where new files belong to root.
-	Spec etcdops.CertSpec
+	Spec nodeops.CertSpec
 	// Signer is the node with the CA's key. If it is empty, Authority has only NotAfter, and the CSR is signed elsewhere.
 	Signer    string
-	Authority etcdops.AuthorityFacts
+	Authority nodeops.AuthorityFacts
 }
 
 // Restore is a CA file that gets the certificates of the other nodes' files.
 type Restore struct {
 	Node, Path string
-	Owner      etcdops.Owner
+	Owner      nodeops.Owner
 	From       CA
 }
 
@@ -55,7 +56,7 @@ func PlanRepair(f etcdops.Facts, nodes []string) Repair {
 	for _, node := range nodes {
 		n, _ := f.NodeByName(node)
 		// The facts that earlier versions stored have neither field, and their runs must keep their steps.
-		current := slices.ContainsFunc(n.Certs, func(c etcdops.CertFacts) bool { return len(c.DER) > 0 || c.Defect != "" })
+		current := slices.ContainsFunc(n.Certs, func(c nodeops.CertFacts) bool { return len(c.DER) > 0 || c.Defect != "" })
 		if !current || !n.Reachable || n.Platform.Foreign() || n.Platform.Traits().Operated {
 			continue
 		}
@@ -71,7 +72,7 @@ func PlanRepair(f etcdops.Facts, nodes []string) Repair {
 
 type nodePlanner struct {
 	facts  etcdops.Facts
-	node   etcdops.NodeFacts
+	node   nodeops.NodeFacts
 	faults []Fault
 }
 
@@ -79,7 +80,7 @@ func (p nodePlanner) hasFault(file string) bool {
 	return slices.ContainsFunc(p.faults, func(f Fault) bool { return f.Cert.Path == file })
 }
 
-func (p nodePlanner) refuse(why string, c etcdops.CertFacts, args ...any) msg.Msg {
+func (p nodePlanner) refuse(why string, c nodeops.CertFacts, args ...any) msg.Msg {
 	return msg.M("reissue.refusal."+why, append([]any{"node", p.node.Node, "path", c.Path}, args...)...)
 }
 
@@ -105,8 +106,8 @@ func (p nodePlanner) plan() Repair {
 }
 
 // listWanted returns the files to replace, CAs first.
-func (p nodePlanner) listWanted() []etcdops.CertFacts {
-	var wanted []etcdops.CertFacts
+func (p nodePlanner) listWanted() []nodeops.CertFacts {
+	var wanted []nodeops.CertFacts
 	for _, fault := range p.faults {
 		wanted = append(wanted, fault.Cert)
 	}
@@ -121,15 +122,15 @@ func (p nodePlanner) listWanted() []etcdops.CertFacts {
 
 // listLostWithCA returns the clients' certificates that the peers have beside their CA, where that is missing here.
 // No setting of etcd names them, so the probe does not report them as missing.
-func (p nodePlanner) listLostWithCA() []etcdops.CertFacts {
-	var lost []etcdops.CertFacts
+func (p nodePlanner) listLostWithCA() []nodeops.CertFacts {
+	var lost []nodeops.CertFacts
 	for _, use := range []string{"api", "tool"} {
 		ca, _ := p.node.TrustOf(use)
 		if _, has := findCert(p.node, use); has || ca.Defect == "" || !p.hasFault(ca.Path) {
 			continue
 		}
 		for _, like := range p.listModels(use) {
-			c := etcdops.CertFacts{Use: use, Path: translatePath(like.node, p.node, like.cert.Path), Key: translatePath(like.node, p.node, like.cert.Key)}
+			c := nodeops.CertFacts{Use: use, Path: translatePath(like.node, p.node, like.cert.Path), Key: translatePath(like.node, p.node, like.cert.Key)}
 			if path.Dir(c.Path) == path.Dir(ca.Path) {
 				lost = append(lost, c)
 			}
@@ -140,10 +141,10 @@ func (p nodePlanner) listLostWithCA() []etcdops.CertFacts {
 
 // checkPaths returns why a file must not be written; zero if it may. A setting with a wrong path is to be corrected,
 // and may name a file that something else needs.
-func (p nodePlanner) checkPaths(c etcdops.CertFacts) msg.Msg {
+func (p nodePlanner) checkPaths(c nodeops.CertFacts) msg.Msg {
 	isOthers := func(file string) bool {
-		return slices.ContainsFunc(p.node.Authorities, func(a etcdops.AuthorityFacts) bool { return a.Key == file }) ||
-			slices.ContainsFunc(p.node.Certs, func(o etcdops.CertFacts) bool {
+		return slices.ContainsFunc(p.node.Authorities, func(a nodeops.AuthorityFacts) bool { return a.Key == file }) ||
+			slices.ContainsFunc(p.node.Certs, func(o nodeops.CertFacts) bool {
 				return (o.Path == file || o.Key == file) && (o.Path != c.Path || o.Key != c.Key)
 			})
 	}
@@ -167,7 +168,7 @@ var kubeadmFiles = map[string][]string{
 
 // isUsualPath reports whether a certificate and its key are where kubeadm puts them or, elsewhere, where the peers have
 // theirs. Peers that follow no common pattern say nothing against a path.
-func (p nodePlanner) isUsualPath(c etcdops.CertFacts) bool {
+func (p nodePlanner) isUsualPath(c nodeops.CertFacts) bool {
 	if p.node.Platform.Traits().MakesCerts {
 		return slices.ContainsFunc(kubeadmFiles[c.Use], func(name string) bool {
 			base := p.node.Root + "/etc/kubernetes/pki/" + name
@@ -184,7 +185,7 @@ func (p nodePlanner) isUsualPath(c etcdops.CertFacts) bool {
 }
 
 // translatePath returns the path on one node that corresponds to a path on another.
-func translatePath(from, to etcdops.NodeFacts, file string) string {
+func translatePath(from, to nodeops.NodeFacts, file string) string {
 	if file == "" {
 		return ""
 	}
@@ -192,7 +193,7 @@ func translatePath(from, to etcdops.NodeFacts, file string) string {
 }
 
 // pairNames returns each name of one node, followed by the corresponding name of another.
-func pairNames(from, to etcdops.NodeFacts) []string {
+func pairNames(from, to nodeops.NodeFacts) []string {
 	var pairs []string
 	for _, pair := range [][2]string{{from.Host.Hostname, to.Host.Hostname}, {from.Node, to.Node}, {from.Env.Name(), to.Env.Name()}} {
 		if pair[0] != "" && pair[1] != "" && pair[0] != pair[1] {
@@ -203,14 +204,14 @@ func pairNames(from, to etcdops.NodeFacts) []string {
 }
 
 // findOwner returns the owner of new files: whom etcd runs as.
-func (p nodePlanner) findOwner() etcdops.Owner {
+func (p nodePlanner) findOwner() nodeops.Owner {
 	if d := p.node.Data; d.Owner != "" && d.Group != "" {
-		return etcdops.Owner{User: d.Owner, Group: d.Group}
+		return nodeops.Owner{User: d.Owner, Group: d.Group}
 	}
-	return etcdops.Owner{User: p.node.Service.User, Group: p.node.Service.User}
+	return nodeops.Owner{User: p.node.Service.User, Group: p.node.Service.User}
 }
 
-func (p nodePlanner) addCA(r *Repair, ca etcdops.CertFacts) msg.Msg {
+func (p nodePlanner) addCA(r *Repair, ca nodeops.CertFacts) msg.Msg {
 	agreed, ok := FindAgreedCA(p.facts, ca.Use)
 	for _, o := range p.node.Certs { // One file may have uses for which the peers have several.
 		if other, _ := FindAgreedCA(p.facts, o.Use); o.Path == ca.Path && !SameCerts(other.Cert, agreed.Cert) {
@@ -225,7 +226,7 @@ func (p nodePlanner) addCA(r *Repair, ca etcdops.CertFacts) msg.Msg {
 }
 
 // findRightCA returns the CA file with which a node verifies a certificate, as it is once the node is repaired.
-func findRightCA(f etcdops.Facts, n etcdops.NodeFacts, use string) etcdops.CertFacts {
+func findRightCA(f etcdops.Facts, n nodeops.NodeFacts, use string) nodeops.CertFacts {
 	own, _ := n.TrustOf(use)
 	if own.Defect == "" && !isWrongCA(f, n, own) {
 		return own
@@ -234,7 +235,7 @@ func findRightCA(f etcdops.Facts, n etcdops.NodeFacts, use string) etcdops.CertF
 	return agreed.Cert
 }
 
-func (p nodePlanner) addCert(r *Repair, c etcdops.CertFacts) msg.Msg {
+func (p nodePlanner) addCert(r *Repair, c nodeops.CertFacts) msg.Msg {
 	uses := []string{c.Use}
 	for _, o := range p.node.Certs {
 		if o.Path == c.Path && o.Use != c.Use {
@@ -260,7 +261,7 @@ func (p nodePlanner) addCert(r *Repair, c etcdops.CertFacts) msg.Msg {
 	if !known {
 		return p.refuse("subject", c)
 	}
-	issue := Reissue{Node: p.node.Node, Spec: spec, Authority: etcdops.AuthorityFacts{NotAfter: ca.NotAfter}}
+	issue := Reissue{Node: p.node.Node, Spec: spec, Authority: nodeops.AuthorityFacts{NotAfter: ca.NotAfter}}
 	if signer, a, ok := p.findSigner(trusted); ok {
 		issue.Signer, issue.Authority = signer, a
 	}
@@ -269,13 +270,13 @@ func (p nodePlanner) addCert(r *Repair, c etcdops.CertFacts) msg.Msg {
 }
 
 // findSigner returns a node with the key of one of the CAs, this one if possible.
-func (p nodePlanner) findSigner(trusted []string) (string, etcdops.AuthorityFacts, bool) {
-	for _, n := range append([]etcdops.NodeFacts{p.node}, p.facts.Nodes...) {
+func (p nodePlanner) findSigner(trusted []string) (string, nodeops.AuthorityFacts, bool) {
+	for _, n := range append([]nodeops.NodeFacts{p.node}, p.facts.Nodes...) {
 		for _, a := range n.Authorities {
 			if n.Reachable && slices.Contains(trusted, a.ID) {
 				return n.Node, a, true
 			}
 		}
 	}
-	return "", etcdops.AuthorityFacts{}, false
+	return "", nodeops.AuthorityFacts{}, false
 }

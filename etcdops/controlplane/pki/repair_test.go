@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/pemcert"
 	"github.com/novatui/novatui/test/testkit"
 )
@@ -49,8 +50,8 @@ func newScene(t *testing.T) scene {
 	return s
 }
 
-func (d disk) read(use, name string) etcdops.CertFacts {
-	spec := etcdops.CertSpec{Use: use, Path: dir + name + ".crt"}
+func (d disk) read(use, name string) nodeops.CertFacts {
+	spec := nodeops.CertSpec{Use: use, Path: dir + name + ".crt"}
 	answer := ""
 	if name != "ca" {
 		spec.Key = dir + name + ".key"
@@ -59,7 +60,7 @@ func (d disk) read(use, name string) etcdops.CertFacts {
 		}
 	}
 	if d[name] == nil {
-		return etcdops.CertFacts{Use: use, Path: spec.Path, Key: spec.Key, Error: "missing", Defect: pemcert.CertMissing}
+		return nodeops.CertFacts{Use: use, Path: spec.Path, Key: spec.Key, Error: "missing", Defect: pemcert.CertMissing}
 	}
 	return spec.ReadCert([]byte(answer + "certificate=" + base64.StdEncoding.EncodeToString([]byte(d[name].PEM)) + "\n"))
 }
@@ -68,17 +69,17 @@ func (d disk) read(use, name string) etcdops.CertFacts {
 func (s scene) collect() etcdops.Facts {
 	f := etcdops.Facts{CollectedAt: time.Now()}
 	for i, d := range s.disks {
-		n := etcdops.NodeFacts{Node: fmt.Sprint("cp", i+1), Reachable: true, Platform: etcdops.PlatformKubeadm}
+		n := nodeops.NodeFacts{Node: fmt.Sprint("cp", i+1), Reachable: true, Platform: nodeops.PlatformKubeadm}
 		n.Host.Hostname = n.Node
 		n.Env.Values = map[string]string{
 			"ETCD_ADVERTISE_CLIENT_URLS":       fmt.Sprintf("https://192.0.2.%d:2379", i+1),
 			"ETCD_INITIAL_ADVERTISE_PEER_URLS": fmt.Sprintf("https://192.0.2.%d:2380", i+1),
 		}
-		n.Certs = []etcdops.CertFacts{
+		n.Certs = []nodeops.CertFacts{
 			d.read("server", "server"), d.read("peer", "peer"), d.read("client", "server"), d.read("ca", "ca"), d.read("peer-ca", "ca"), d.read("client-ca", "ca"),
 		}
 		if ca := n.Certs[3]; ca.Error == "" {
-			n.Authorities = []etcdops.AuthorityFacts{{Key: dir + "ca.key", ID: ca.KeyIDs[0], CA: ca.Path, N: 1, NotAfter: ca.NotAfter}}
+			n.Authorities = []nodeops.AuthorityFacts{{Key: dir + "ca.key", ID: ca.KeyIDs[0], CA: ca.Path, N: 1, NotAfter: ca.NotAfter}}
 		}
 		f.Nodes = append(f.Nodes, n)
 	}
@@ -109,7 +110,7 @@ var everyNode = []string{"cp1", "cp2", "cp3"}
 func TestPlanRepair(t *testing.T) {
 	for name, c := range map[string]struct {
 		files func(scene)
-		facts func(second *etcdops.NodeFacts)
+		facts func(second *nodeops.NodeFacts)
 		want  string
 	}{
 		"intact":                      {},
@@ -138,18 +139,18 @@ func TestPlanRepair(t *testing.T) {
 		},
 		"a flag with a wrong path": {
 			files: func(s scene) { s.disks[1]["peer"] = nil },
-			facts: func(n *etcdops.NodeFacts) { n.Certs[1].Path = dir + "pear.crt" }, want: "refusal.path",
+			facts: func(n *nodeops.NodeFacts) { n.Certs[1].Path = dir + "pear.crt" }, want: "refusal.path",
 		},
 		"a flag that names the CA's key": {
 			files: func(s scene) { s.disks[1]["peer"] = nil },
-			facts: func(n *etcdops.NodeFacts) { n.Authorities[0].Key = n.Certs[1].Key }, want: "refusal.shared",
+			facts: func(n *nodeops.NodeFacts) { n.Authorities[0].Key = n.Certs[1].Key }, want: "refusal.shared",
 		},
 		"a file that was not read": {
-			facts: func(n *etcdops.NodeFacts) { n.Certs[1].Error = "permission denied" }, want: "refusal.unreadable",
+			facts: func(n *nodeops.NodeFacts) { n.Certs[1].Error = "permission denied" }, want: "refusal.unreadable",
 		},
 		"facts of an earlier version": {
 			files: func(s scene) { s.disks[1]["peer"] = s.issue(s.other, 1) },
-			facts: func(n *etcdops.NodeFacts) {
+			facts: func(n *nodeops.NodeFacts) {
 				for i := range n.Certs {
 					n.Certs[i].DER = nil
 				}

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/action"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/sideeffect"
 	"github.com/novatui/novatui/remote"
 )
@@ -81,7 +82,7 @@ func (n *node) stopOldPods(actions []action.Action) []action.Action {
 
 // FormatPlanCommand returns the command that plans the actions on a node.
 func FormatPlanCommand(node string) []etcdops.FixCommand {
-	return []etcdops.FixCommand{{Line: "novatui plan " + string(etcdops.ProcedureFixCause) + " --node " + remote.Quote(node)}}
+	return []etcdops.FixCommand{{Line: "novatui plan " + string(nodeops.ProcedureFixCause) + " --node " + remote.Quote(node)}}
 }
 
 // backupOf returns the name under which a command keeps the old version of a file or directory.

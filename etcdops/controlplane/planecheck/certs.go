@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -42,7 +43,7 @@ const (
 // findExpired returns the certificate in a file, if it has expired.
 func (n *node) findExpired(file string) (controlplane.Cert, bool) {
 	c, ok := n.Cert(file)
-	return c, ok && n.cluster.facts.Expired(n.host, etcdops.CertFacts{NotAfter: c.NotAfter})
+	return c, ok && n.cluster.facts.Expired(n.host, nodeops.CertFacts{NotAfter: c.NotAfter})
 }
 
 func (f *Finding) citeCert(c controlplane.Cert) *Finding {

@@ -10,6 +10,8 @@ import (
 	cp "github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 func TestChainsAndSymptoms(t *testing.T) {
@@ -39,7 +41,7 @@ func TestChainsAndSymptoms(t *testing.T) {
 
 // loseData leaves the member's data directory empty, in a cluster that is known to have formed.
 func (s scene) loseData() {
-	s.host.Data, s.host.WAL, s.host.Asides = etcdops.DirFacts{Path: "/var/lib/etcd", Exists: true, Empty: true}, etcdops.DirFacts{}, []string{"/var/lib/etcd.old"}
+	s.host.Data, s.host.WAL, s.host.Asides = nodeops.DirFacts{Path: "/var/lib/etcd", Exists: true, Empty: true}, nodeops.DirFacts{}, []string{"/var/lib/etcd.old"}
 }
 
 func listRoots(v etcdops.Verdict) string {
@@ -58,7 +60,7 @@ func TestUnmountedDataKeepsItsCommandsAndRecommendation(t *testing.T) {
 	s.loseData()
 	s.setFlag(cp.Etcd, "data-dir", cp.Flag{Name: "data-dir", Value: "/var/lib/etcd-new"})
 	s.host.Env.Path = s.manifest(cp.Etcd).Path
-	s.host.Env.Volume = etcdops.DataVolume{DataDir: "/var/lib/etcd-new", MountPath: "/var/lib/etcd", HostPath: "/var/lib/etcd", Unmounted: true}
+	s.host.Env.Volume = etcdconf.DataVolume{DataDir: "/var/lib/etcd-new", MountPath: "/var/lib/etcd", HostPath: "/var/lib/etcd", Unmounted: true}
 	v := diagnosis.Diagnose(*s.Facts)
 	if listRoots(v) != "data-dir-not-mounted" || strings.Count(listCommands(v), "--data-dir=") != 1 ||
 		v.Recommended.Why.ID != "diagnosis.rec.mount" || v.Kubernetes.Nodes[0].BrokenLayer != etcdops.LayerManifest {
@@ -87,7 +89,7 @@ func TestReadOverrulesLostQuorum(t *testing.T) {
 	for reads, want := range map[bool]etcdops.ClusterState{true: etcdops.ClusterUnknown, false: etcdops.ClusterQuorumLost} {
 		s := newScene(t)
 		s.setFlag(cp.Etcd, "advertise-client-urls", cp.Flag{Name: "advertise-client-urls", Value: "https://10.78.0.11:2397"})
-		s.host.Endpoint, s.MembersFrom = etcdops.EndpointFacts{Asked: true}, "env"
+		s.host.Endpoint, s.MembersFrom = nodeops.EndpointFacts{Asked: true}, "env"
 		if !reads {
 			s.stop(cp.APIServer)
 		}
@@ -100,8 +102,8 @@ func TestReadOverrulesLostQuorum(t *testing.T) {
 func TestMissingImageExplainsTheLostQuorum(t *testing.T) {
 	s := newScene(t)
 	s.stopAll()
-	s.Members = append(s.Members, etcdops.Member{ID: "a2", Name: "kube2", Node: "kube2"})
-	s.host.Service = etcdops.ServiceFacts{Name: s.host.Service.Name, State: etcdops.ServiceStarting}
+	s.Members = append(s.Members, nodeops.Member{ID: "a2", Name: "kube2", Node: "kube2"})
+	s.host.Service = nodeops.ServiceFacts{Name: s.host.Service.Name, State: nodeops.ServiceStarting}
 	s.Details.WithoutImage = []string{cp.Etcd}
 	other := *s.host
 	other.Node, other.Host.Hostname = "kube2", "kube2"
@@ -136,7 +138,7 @@ func TestFixDoesNotRestartAMemberThatMustKeepRunning(t *testing.T) {
 	for warning, breakIt := range map[string]func(scene){
 		"plane.guard.needed": func(s scene) {
 			s.copyEtcdManifest()
-			s.Members = append(s.Members, etcdops.Member{ID: "a2", Name: "kube2"})
+			s.Members = append(s.Members, nodeops.Member{ID: "a2", Name: "kube2"})
 			s.host.Endpoint.Healthy, s.host.Endpoint.LeaderID = false, ""
 		},
 		"plane.guard.keep-running": func(s scene) {
@@ -169,7 +171,7 @@ func TestSecondManifestStaysWhileAHungMemberHasTheOnlyFiles(t *testing.T) {
 	s := newScene(t)
 	s.copyEtcdManifest()
 	s.loseData()
-	s.host.Endpoint = etcdops.EndpointFacts{Asked: true, Error: "no response within 2s"}
+	s.host.Endpoint = nodeops.EndpointFacts{Asked: true, Error: "no response within 2s"}
 	causes := diagnosis.Diagnose(*s.Facts).Causes
 	if !slices.ContainsFunc(causes, func(c etcdops.Cause) bool { return c.ID == "manifest-duplicate" && len(c.Commands) == 0 }) {
 		t.Errorf("got %+v", causes)

@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logread"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // Finding is a cause in the control plane.
@@ -128,7 +129,7 @@ func (c *cluster) operated() bool { return c.facts.Platform().Traits().Operated 
 type node struct {
 	controlplane.Node
 	cluster  *cluster
-	host     etcdops.NodeFacts
+	host     nodeops.NodeFacts
 	probed   bool
 	layers   map[etcdops.Layer]etcdops.Claim
 	findings []Finding
@@ -186,8 +187,8 @@ func (n *node) check() {
 func (n *node) checkEtcd() {
 	m, ok := n.cluster.verdict.MemberOn(n.host.Node)
 	switch {
-	case !ok || m.State == etcdops.StateNoEtcd:
-	case n.host.Endpoint.PeerOnly, slices.Contains([]etcdops.MemberState{etcdops.StateUnknown, etcdops.StateUnreachable, etcdops.StateNoAccess, etcdops.StateLearner}, m.State):
+	case !ok || m.State == nodeops.StateNoEtcd:
+	case n.host.Endpoint.PeerOnly, slices.Contains([]nodeops.MemberState{nodeops.StateUnknown, nodeops.StateUnreachable, nodeops.StateNoAccess, nodeops.StateLearner}, m.State):
 		n.layers[etcdops.LayerEtcd] = etcdops.ClaimUnknown
 	default:
 		n.layers[etcdops.LayerEtcd] = claimOf(m.Healthy && len(n.host.Endpoint.Alarms) == 0)

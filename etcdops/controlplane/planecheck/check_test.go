@@ -19,6 +19,8 @@ import (
 	cp "github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/test/testkit"
 )
@@ -43,7 +45,7 @@ var now = time.Date(2026, 12, 26, 6, 10, 0, 0, time.UTC)
 // scene is a healthy cluster of one kubeadm node, which a case then breaks.
 type scene struct {
 	*etcdops.Facts
-	host *etcdops.NodeFacts
+	host *nodeops.NodeFacts
 	*cp.Node
 }
 
@@ -61,20 +63,20 @@ func newScene(t *testing.T) scene {
 	n.Ready, n.Read, n.Balancer = cp.Reply{Status: 200}, cp.Reply{Status: 200}, cp.Reply{URL: "https://api:6443", Status: 200}
 	n.Write, n.Deploy = cp.DryRun{Kind: "ConfigMap", Reply: cp.Reply{Status: 201}}, cp.DryRun{Kind: "Pod", Reply: cp.Reply{Status: 201}}
 	peer, client := "https://10.78.0.11:2380", "https://10.78.0.11:2379"
-	pod := etcdops.ServiceFacts{Name: "static pod etcd", State: etcdops.ServiceRunning, SinceSeconds: 9000}
+	pod := nodeops.ServiceFacts{Name: "static pod etcd", State: nodeops.ServiceRunning, SinceSeconds: 9000}
 	f := &etcdops.Facts{
 		CollectedAt: now, MembersFrom: "linearizable",
-		Members: []etcdops.Member{{ID: "a1", Name: "kube1", Node: "kube1", PeerURLs: []string{peer}, ClientURLs: []string{client}}},
-		Nodes: []etcdops.NodeFacts{{
-			Node: "kube1", Reachable: true, Platform: etcdops.PlatformKubeadm, Service: pod, API: pod,
-			Host: etcdops.HostFacts{Hostname: "kube1", Kubeadm: "/usr/bin/kubeadm"}, Running: []etcdops.ProcessFacts{{PID: 7}},
-			Env: etcdops.EnvFacts{Exists: true, Values: map[string]string{
+		Members: []nodeops.Member{{ID: "a1", Name: "kube1", Node: "kube1", PeerURLs: []string{peer}, ClientURLs: []string{client}}},
+		Nodes: []nodeops.NodeFacts{{
+			Node: "kube1", Reachable: true, Platform: nodeops.PlatformKubeadm, Service: pod, API: pod,
+			Host: nodeops.HostFacts{Hostname: "kube1", Kubeadm: "/usr/bin/kubeadm"}, Running: []nodeops.ProcessFacts{{PID: 7}},
+			Env: etcdconf.EnvFacts{Exists: true, Values: map[string]string{
 				"ETCD_NAME": "kube1", "ETCD_INITIAL_ADVERTISE_PEER_URLS": peer, "ETCD_ADVERTISE_CLIENT_URLS": client,
 				"ETCD_LISTEN_CLIENT_URLS": "https://127.0.0.1:2379," + client,
 			}},
-			Data: etcdops.DirFacts{Path: "/var/lib/etcd", Exists: true, HasMember: true, HasDB: true, Holders: []int{7}},
-			WAL:  etcdops.DirFacts{Exists: true, HasWAL: true},
-			Endpoint: etcdops.EndpointFacts{
+			Data: nodeops.DirFacts{Path: "/var/lib/etcd", Exists: true, HasMember: true, HasDB: true, Holders: []int{7}},
+			WAL:  nodeops.DirFacts{Exists: true, HasWAL: true},
+			Endpoint: nodeops.EndpointFacts{
 				Asked: true, Answers: true, Healthy: true, ClusterID: "c1", MemberID: "a1", LeaderID: "a1", Revision: 9000, DBSize: 9 << 20,
 			},
 		}},
@@ -93,7 +95,7 @@ func (s scene) stop(name string, log ...string) {
 	s.Details.Attempts = append(s.Details.Attempts, cp.Attempt{Component: name, Exited: true, ExitCode: 1, Log: lines(log...)})
 	if name == cp.APIServer {
 		s.Ready, s.Write, s.Deploy = cp.Reply{Failure: cp.FailureRefused}, cp.DryRun{}, cp.DryRun{}
-		s.Read, s.Balancer.Status, s.Balancer.Failure, s.host.API.State = s.Ready, 0, cp.FailureRefused, etcdops.ServiceRetrying
+		s.Read, s.Balancer.Status, s.Balancer.Failure, s.host.API.State = s.Ready, 0, cp.FailureRefused, nodeops.ServiceRetrying
 	}
 }
 
@@ -102,8 +104,8 @@ func (s scene) stopAll() {
 	for _, c := range s.Components {
 		s.stop(c.Name)
 	}
-	s.host.Endpoint, s.host.Running, s.MembersFrom = etcdops.EndpointFacts{Asked: true}, nil, "env"
-	s.host.Service.State, s.host.Service.Result = etcdops.ServiceFailed, etcdops.ResultSupervisorDown
+	s.host.Endpoint, s.host.Running, s.MembersFrom = nodeops.EndpointFacts{Asked: true}, nil, "env"
+	s.host.Service.State, s.host.Service.Result = nodeops.ServiceFailed, nodeops.ResultSupervisorDown
 	s.ControlPlane.Leases = nil
 }
 
@@ -132,7 +134,7 @@ func (s scene) expire(files ...string) {
 }
 
 // leaveKubeadm makes the platform one on which the procedure renew leaves Kubernetes' certificates to the operator.
-func (s scene) leaveKubeadm() { s.host.Platform = etcdops.PlatformSystemd }
+func (s scene) leaveKubeadm() { s.host.Platform = nodeops.PlatformSystemd }
 
 func (s scene) remove(name string) {
 	s.Manifests = slices.DeleteFunc(s.Manifests, func(m cp.Manifest) bool { return m.NamedAfter(name) })
@@ -186,7 +188,7 @@ var cases = []verdictCase{
 	{"not probed", func(s scene) { s.ControlPlane = cp.Facts{} }, "unknown writes:unknown deploys:unknown api:unknown", "", ""},
 	{"external etcd with an idle kubelet", func(s scene) {
 		*s.Node = cp.Node{Name: "kube1", Kubelet: cp.Unit{Name: "kubelet.service", Active: "inactive"}}
-		s.host.Platform, s.host.Service.Name, s.host.API = etcdops.PlatformSystemd, "etcd.service", etcdops.ServiceFacts{}
+		s.host.Platform, s.host.Service.Name, s.host.API = nodeops.PlatformSystemd, "etcd.service", nodeops.ServiceFacts{}
 	}, "absent writes:unknown deploys:unknown api:unknown", "", ""},
 	{"port forwarding forbidden", func(s scene) {
 		s.Ready = cp.Reply{Failure: cp.FailureTunnel}
@@ -362,7 +364,7 @@ func checkVerdicts(t *testing.T, cases []verdictCase) {
 			if out, err := exec.Command("sh", "-n", "-c", script).CombinedOutput(); err != nil {
 				t.Errorf("%s%s", script, out)
 			}
-			if fixes := v.Recommended.Procedure == etcdops.ProcedureFixCause; fixes != (c.found != "") {
+			if fixes := v.Recommended.Procedure == nodeops.ProcedureFixCause; fixes != (c.found != "") {
 				t.Errorf("recommended %s", v.Recommended.Procedure)
 			}
 			checkTexts(t, v)
@@ -447,7 +449,7 @@ func TestEtcdWithoutDataStaysDown(t *testing.T) {
 func TestStartingEtcdIsNotBlamedOnKubernetes(t *testing.T) {
 	s := newScene(t)
 	s.stopAll()
-	s.host.Service = etcdops.ServiceFacts{Name: s.host.Service.Name, State: etcdops.ServiceStarting}
+	s.host.Service = nodeops.ServiceFacts{Name: s.host.Service.Name, State: nodeops.ServiceStarting}
 	if r := diagnosis.Diagnose(*s.Facts).Recommended; strings.HasPrefix(r.Why.ID, "plane.") {
 		t.Errorf("recommended %+v", r)
 	}
@@ -455,7 +457,7 @@ func TestStartingEtcdIsNotBlamedOnKubernetes(t *testing.T) {
 
 func TestUnseenMembersAreNotToBeRemoved(t *testing.T) {
 	s := newScene(t)
-	s.Members = append(s.Members, etcdops.Member{ID: "a2", Name: "kube2"}, etcdops.Member{ID: "a3", Name: "kube3"})
+	s.Members = append(s.Members, nodeops.Member{ID: "a2", Name: "kube2"}, nodeops.Member{ID: "a3", Name: "kube3"})
 	if why := msg.New("en").S(diagnosis.Diagnose(*s.Facts).Recommended.Why); !strings.Contains(why, "Specify all cluster nodes") {
 		t.Errorf("recommended: %s", why)
 	}

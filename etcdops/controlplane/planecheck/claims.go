@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // Unknown returns the claims about a cluster that was not evaluated.
@@ -30,7 +31,7 @@ func (c *cluster) claim() etcdops.KubernetesVerdict {
 		k.Nodes[i] = etcdops.KubernetesNode{
 			Node: n.host.Node, API: n.claimAPI(), BrokenLayer: n.findBrokenLayer(), Layers: n.layers,
 			LastChange: n.findLastChange(), Differences: c.invariants.Differences[n.host.Node],
-			LacksQuorum: member.State == etcdops.StateNoQuorum && !c.verdict.Quorum.Holds,
+			LacksQuorum: member.State == nodeops.StateNoQuorum && !c.verdict.Quorum.Holds,
 		}
 	}
 	if run, refused := c.findRefusal(); refused {
@@ -96,7 +97,7 @@ func (c *cluster) allAPIServersFail() bool {
 // API server.
 func (c *cluster) seesAllNodes(servers int) bool {
 	return len(c.facts.Kubernetes.Servers) <= servers &&
-		!slices.ContainsFunc(c.facts.Members, func(m etcdops.Member) bool { return m.Node == "" })
+		!slices.ContainsFunc(c.facts.Members, func(m nodeops.Member) bool { return m.Node == "" })
 }
 
 func (c *cluster) claimWrites(renewsLeases bool) etcdops.Claim {
@@ -198,7 +199,7 @@ func (n *node) mayLead(name string, lease controlplane.Lease) bool {
 
 func (c *cluster) claimState(k etcdops.KubernetesVerdict) etcdops.KubernetesState {
 	if !c.anyNode((*node).hasAPIServer) {
-		elsewhere := func(n *node) bool { return n.host.APIServer == etcdops.APIServerUnit || len(n.Components) > 0 }
+		elsewhere := func(n *node) bool { return n.host.APIServer == nodeops.APIServerUnit || len(n.Components) > 0 }
 		if c.anyNode(func(n *node) bool { return n.probed && !n.host.Bare() }) && !c.anyNode(elsewhere) && c.facts.Platform().Traits().Distro == nil {
 			return etcdops.KubernetesAbsent
 		}

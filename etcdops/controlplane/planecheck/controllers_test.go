@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	cp "github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func (s scene) setAge(name string, seconds int64) {
@@ -59,7 +59,7 @@ func TestSchedulerWithoutALeader(t *testing.T) {
 		if strings.Contains(listCommands(v), "crictl stop") {
 			got += " restart"
 		}
-		if got != c.want || (v.Recommended.Procedure == etcdops.ProcedureNone) != (c.want == unknown) {
+		if got != c.want || (v.Recommended.Procedure == nodeops.ProcedureNone) != (c.want == unknown) {
 			t.Errorf("%s: got %q, recommended %s, want %q", c.name, got, v.Recommended.Procedure, c.want)
 		}
 	}

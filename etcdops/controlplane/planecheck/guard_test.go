@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	cp "github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func readFirstAdvice(v etcdops.Verdict) string {
@@ -51,7 +52,7 @@ func TestNoFixStartsEtcdWithoutData(t *testing.T) {
 
 func TestNoEditRestartsTheLastMemberThatResponds(t *testing.T) {
 	s := newScene(t)
-	s.Members = append(s.Members, etcdops.Member{ID: "a2", Name: "kube2"}, etcdops.Member{ID: "a3", Name: "kube3"})
+	s.Members = append(s.Members, nodeops.Member{ID: "a2", Name: "kube2"}, nodeops.Member{ID: "a3", Name: "kube3"})
 	s.host.Endpoint.Healthy, s.host.Endpoint.LeaderID, s.MembersFrom = false, "", "env"
 	s.misindentEtcd()
 	if v := diagnosis.Diagnose(*s.Facts); !strings.Contains(readFirstAdvice(v), "cannot spare") || listCommands(v) != "" {

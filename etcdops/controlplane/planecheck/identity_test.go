@@ -3,12 +3,12 @@ package planecheck_test
 import (
 	"testing"
 
-	"github.com/novatui/novatui/etcdops"
 	cp "github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func (s scene) giveKubelet(flags cp.KubeletFlags) {
-	s.KubeletFlags, s.host.Host.Addresses = flags, []etcdops.AddressFacts{{IP: "10.78.0.11", Bits: 24}}
+	s.KubeletFlags, s.host.Host.Addresses = flags, []nodeops.AddressFacts{{IP: "10.78.0.11", Bits: 24}}
 	s.Files = append(s.Files, cp.File{Path: "/var/lib/kubelet/kubeadm-flags.env", State: cp.FilePresent})
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/action"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // manifestCheck evaluates the manifests of the static pods.
@@ -125,7 +126,7 @@ func (n manifestCheck) checkFlags(name string, m controlplane.Manifest) {
 // also have a manifest somewhere, or have left its lease in etcd.
 func (n *node) expects(name string) bool {
 	c, setUp := n.Component(name)
-	if !setUp || c.ByUnit || n.host.APIServer == etcdops.APIServerUnit {
+	if !setUp || c.ByUnit || n.host.APIServer == nodeops.APIServerUnit {
 		return false
 	}
 	ran := slices.ContainsFunc(n.cluster.facts.ControlPlane.Leases, func(l controlplane.Lease) bool {

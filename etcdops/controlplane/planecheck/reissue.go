@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/invariant"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/pemcert"
 )
 
@@ -96,7 +96,7 @@ func (n issuer) usesKubeadmPaths(l leaf) bool {
 
 // isCuredBy reports whether a new certificate ends a fault. It does not where a setting expects something else than
 // kubeadm's certificate, such as another CA.
-func (n issuer) isCuredBy(f invariant.Fault, s etcdops.CertSpec) bool {
+func (n issuer) isCuredBy(f invariant.Fault, s nodeops.CertSpec) bool {
 	old := n.readCerts(s.Path)
 	switch f.Kind {
 	case invariant.Missing, invariant.Empty, invariant.WrongContent, invariant.KeyMismatch, invariant.WrongUsage:
@@ -104,7 +104,7 @@ func (n issuer) isCuredBy(f invariant.Fault, s etcdops.CertSpec) bool {
 	case invariant.Untrusted:
 		return len(old) > 0 && !pemcert.VerifyChain(old, n.readCerts(s.CA))
 	case invariant.WrongName:
-		return pki.CoversHost(etcdops.CertFacts{SANs: s.SANs}, f.Value)
+		return pki.CoversHost(nodeops.CertFacts{SANs: s.SANs}, f.Value)
 	case invariant.WrongUser:
 		return !slices.Contains(s.Subject, "CN="+f.Value)
 	default:
@@ -137,7 +137,7 @@ func (n issuer) findSigner(l leaf) (pki.Reissue, bool) {
 		key, _ := signer.File(signer.pkiPath(l.ca + ".key"))
 		for at, ca := range signer.readIntact(l.ca + ".crt") {
 			id := controlplane.IdentifyKey(ca.PublicKey)
-			if key.Credentials == nil || key.Credentials.Key != id || !ca.IsCA || n.cluster.facts.Expired(n.host, etcdops.CertFacts{NotAfter: ca.NotAfter}) {
+			if key.Credentials == nil || key.Credentials.Key != id || !ca.IsCA || n.cluster.facts.Expired(n.host, nodeops.CertFacts{NotAfter: ca.NotAfter}) {
 				continue
 			}
 			distrusted := n.cluster.anyNode(func(peer *node) bool {
@@ -145,7 +145,7 @@ func (n issuer) findSigner(l leaf) (pki.Reissue, bool) {
 				return (peer == n.node || len(theirs) > 0) && !slices.ContainsFunc(theirs, func(c *x509.Certificate) bool { return controlplane.IdentifyKey(c.PublicKey) == id })
 			})
 			if !distrusted {
-				a := etcdops.AuthorityFacts{Key: signer.pkiPath(l.ca + ".key"), CA: signer.pkiPath(l.ca + ".crt"), N: at + 1, NotAfter: ca.NotAfter}
+				a := nodeops.AuthorityFacts{Key: signer.pkiPath(l.ca + ".key"), CA: signer.pkiPath(l.ca + ".crt"), N: at + 1, NotAfter: ca.NotAfter}
 				return pki.Reissue{Node: n.Name, Signer: signer.Name, Authority: a}, true
 			}
 		}
@@ -154,8 +154,8 @@ func (n issuer) findSigner(l leaf) (pki.Reissue, bool) {
 }
 
 // describeLeaf returns the certificate to issue. Its subject is empty if it is unknown.
-func (n issuer) describeLeaf(l leaf) etcdops.CertSpec {
-	s := etcdops.CertSpec{
+func (n issuer) describeLeaf(l leaf) nodeops.CertSpec {
+	s := nodeops.CertSpec{
 		Use: l.name, Path: n.pkiPath(l.name + ".crt"), Key: n.pkiPath(l.name + ".key"), CA: n.pkiPath(l.ca + ".crt"),
 		Usages: []string{"client"}, Valid: pki.DefaultValidity,
 	}
@@ -227,7 +227,7 @@ func (n issuer) listOldServingNames() []string {
 		return nil
 	}
 	sole := slices.DeleteFunc(n.listOwnNames(), n.isNameOfPeer)
-	if names := listSANs(old[0]); pki.CoversNode(etcdops.CertFacts{SANs: names}, sole) {
+	if names := listSANs(old[0]); pki.CoversNode(nodeops.CertFacts{SANs: names}, sole) {
 		return names
 	}
 	return nil

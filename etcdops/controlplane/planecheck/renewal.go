@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 const pkiDir = "/etc/kubernetes/pki"
@@ -128,7 +129,7 @@ func (n *node) listPods() []string {
 // findDue returns the certificate in a file if it has expired or soon will, and is not among etcd's.
 func (n *node) findDue(file string) (controlplane.Cert, bool) {
 	c, ok := n.Cert(file)
-	if !ok || c.NotAfter.IsZero() || slices.ContainsFunc(n.host.Certs, func(e etcdops.CertFacts) bool { return e.Path == c.Path }) {
+	if !ok || c.NotAfter.IsZero() || slices.ContainsFunc(n.host.Certs, func(e nodeops.CertFacts) bool { return e.Path == c.Path }) {
 		return c, false
 	}
 	ahead := etcdops.CertSoon
@@ -136,7 +137,7 @@ func (n *node) findDue(file string) (controlplane.Cert, bool) {
 		// The kubelet rotates it after 70 to 90% of its lifetime, which may be short (client-go, util/certificate).
 		ahead = min(ahead, c.NotAfter.Sub(c.NotBefore)/10)
 	}
-	return c, n.cluster.facts.Expired(n.host, etcdops.CertFacts{NotAfter: c.NotAfter.Add(-ahead)})
+	return c, n.cluster.facts.Expired(n.host, nodeops.CertFacts{NotAfter: c.NotAfter.Add(-ahead)})
 }
 
 // listDue returns the node's due certificates, in the order in which they are renewed.
@@ -211,7 +212,7 @@ func (c *cluster) warnOfExpiry() []msg.Msg {
 			}
 		}
 		for _, cert := range due {
-			if c.facts.Expired(n.host, etcdops.CertFacts{NotAfter: cert.NotAfter}) {
+			if c.facts.Expired(n.host, nodeops.CertFacts{NotAfter: cert.NotAfter}) {
 				continue
 			}
 			nodes, names = append(nodes, n.Name), append(names, cert.Name)

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	cp "github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
 	"github.com/novatui/novatui/etcdops/diagnosis"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 const day = 24 * time.Hour
@@ -59,7 +59,7 @@ func TestRenewalIsRecommended(t *testing.T) {
 		{"kubelet would start an empty etcd", func(s scene) {
 			s.failKubelet()
 			s.expire("kubelet.conf")
-			s.host.Data, s.host.WAL, s.host.Asides = etcdops.DirFacts{Path: "/var/lib/etcd", Exists: true, Empty: true}, etcdops.DirFacts{}, []string{"/var/lib/etcd.old"}
+			s.host.Data, s.host.WAL, s.host.Asides = nodeops.DirFacts{Path: "/var/lib/etcd", Exists: true, Empty: true}, nodeops.DirFacts{}, []string{"/var/lib/etcd.old"}
 		}, "fix-cause kubecerts.starts-etcd"},
 		{"kubelet stopped", func(s scene) { s.expire("scheduler.conf"); s.Kubelet.Active = "inactive" }, "fix-cause kubecerts.no-kubelet"},
 		{"the API server would not come back", func(s scene) { s.expire("front-proxy-client.crt"); s.ControlPlane.Keys = []string{"key1"} }, "fix-cause [front-proxy-client.crt]"},
@@ -96,7 +96,7 @@ func TestRenewalIsRecommended(t *testing.T) {
 			if got != c.want {
 				t.Errorf("got %s, want %s", got, c.want)
 			}
-			if script := listCommands(v); v.Recommended.Procedure == etcdops.ProcedureRenew && script != "" {
+			if script := listCommands(v); v.Recommended.Procedure == nodeops.ProcedureRenew && script != "" {
 				t.Errorf("commands beside the procedure:\n%s", script)
 			}
 			checkTexts(t, v)

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/action"
 	"github.com/novatui/novatui/etcdops/controlplane/invariant"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -206,7 +207,7 @@ var plainValue = regexp.MustCompile(`^[\w./:,@=-]+$`)
 func (n sources) namesPeer(d etcdops.Difference) bool {
 	peer, _ := n.cluster.facts.NodeByName(d.Peer)
 	return strings.Contains(d.PeerValue, peer.Host.Hostname) ||
-		slices.ContainsFunc(peer.Host.Addresses, func(a etcdops.AddressFacts) bool { return strings.Contains(d.PeerValue, a.IP) })
+		slices.ContainsFunc(peer.Host.Addresses, func(a nodeops.AddressFacts) bool { return strings.Contains(d.PeerValue, a.IP) })
 }
 
 func (n *node) findPeer(d etcdops.Difference) *node {

@@ -13,6 +13,7 @@ import (
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 )
 
@@ -20,7 +21,9 @@ import (
 var derivedKinds = []string{"IPAddress", "CSINode", "VolumeAttachment", "ResourceSlice", "CSIStorageCapacity"}
 
 // IsDerived reports whether its kind and name alone show that Kubernetes writes an object.
-func IsDerived(o objects.Object) bool { return o.Generated() || slices.Contains(derivedKinds, o.Kind) }
+func IsDerived(o kubeobject.Object) bool {
+	return o.Generated() || slices.Contains(derivedKinds, o.Kind)
+}
 
 // Side is an object on one side of a split.
 type Side struct {

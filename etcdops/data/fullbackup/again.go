@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // Relocate returns the rebuild with its archives read again in a directory. It reports whether that has an archive with
@@ -27,8 +28,8 @@ func (r Rebuild) Relocate(dir string, roots ...string) (Rebuild, bool) {
 }
 
 // SurveyAgain matches the archives with the targets among the nodes once more, and surveys them. It changes nothing.
-func (r Rebuild) SurveyAgain(ctx context.Context, conns etcdops.Conns, nodes []etcdops.NodeFacts) ([]Target, error) {
-	return surveyTargets(ctx, conns, r.Backup, slices.DeleteFunc(slices.Clone(nodes), func(n etcdops.NodeFacts) bool {
+func (r Rebuild) SurveyAgain(ctx context.Context, conns etcdops.Conns, nodes []nodeops.NodeFacts) ([]Target, error) {
+	return surveyTargets(ctx, conns, r.Backup, slices.DeleteFunc(slices.Clone(nodes), func(n nodeops.NodeFacts) bool {
 		return !n.Reachable || !slices.Contains(r.Nodes(), n.Node)
 	}))
 }
@@ -58,7 +59,7 @@ func (t Target) rewindSurvey(was Survey) Survey {
 	return s
 }
 
-func rewindDir(now, was etcdops.DirFacts) etcdops.DirFacts {
+func rewindDir(now, was nodeops.DirFacts) nodeops.DirFacts {
 	now.Exists, now.Empty = was.Exists, was.Empty
 	if !was.Exists { // Links above it were not resolved.
 		now.Real = ""

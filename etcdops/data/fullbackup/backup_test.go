@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/scripttest"
 )
 
@@ -270,7 +270,7 @@ func TestReadUnitBelowRoot(t *testing.T) {
 	if guessed, _ := readNode(archive); guessed.BundleSHA256 != n.BundleSHA256 {
 		t.Errorf("without the roots, as in a rehearsal: %v", guessed.Problem)
 	}
-	env := Target{From: n}.assume(etcdops.NodeFacts{Root: root}).Env
+	env := Target{From: n}.assume(nodeops.NodeFacts{Root: root}).Env
 	if env.Path != root+"/etc/etcd.env" || env.DataDir() != root+"/var/lib/etcd" || n.Env().DataDir() != "/var/lib/etcd" {
 		t.Errorf("a plan assumes %s, with data in %s", env.Path, env.DataDir())
 	}

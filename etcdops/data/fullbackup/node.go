@@ -21,6 +21,8 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/internal/text/lazyregexp"
 	"github.com/novatui/novatui/remote"
 )
@@ -39,7 +41,7 @@ const (
 
 // Components returns the static pods of kubeadm's control plane.
 func Components() []string {
-	return append([]string{"etcd", etcdops.APIServerName}, etcdops.Watchers()...)
+	return append([]string{"etcd", nodeops.APIServerName}, nodeops.Watchers()...)
 }
 
 // Node describes the archive of one control-plane node.
@@ -103,18 +105,18 @@ type Expiry struct {
 func (e Expiry) IsBefore(t time.Time) bool { return !e.At.IsZero() && e.At.Before(t) }
 
 // Env returns etcd's config as it is while etcd is masked.
-func (n Node) Env() etcdops.EnvFacts {
-	return etcdops.EnvFacts{Path: cmp.Or(n.Unit.EnvFile, HeldDir+"/etcd.yaml"), Exists: true, Values: n.Etcd}
+func (n Node) Env() etcdconf.EnvFacts {
+	return etcdconf.EnvFacts{Path: cmp.Or(n.Unit.EnvFile, HeldDir+"/etcd.yaml"), Exists: true, Values: n.Etcd}
 }
 
 // HasPods reports whether the node ran a component as a static pod.
 func (n Node) HasPods() bool { return len(n.Images) > 0 }
 
 // Version returns the version in the tag of a component's image, if it has one.
-func (n Node) Version(component string) (etcdops.Version, bool) {
+func (n Node) Version(component string) (nodeops.Version, bool) {
 	name, _, _ := strings.Cut(path.Base(n.Images[component]), "@")
 	_, tag, _ := strings.Cut(name, ":")
-	return etcdops.ParseVersion(tag)
+	return nodeops.ParseVersion(tag)
 }
 
 // NameRuntime returns the unit of the container runtime.
@@ -261,7 +263,7 @@ func (n *Node) readComponents(a archive, pods map[string]core.Pod) {
 		}
 	}
 	if etcd, isPod := pods[locateManifest("etcd")]; isPod {
-		n.Etcd, _ = etcdops.ParseManifest(a.readFile(locateManifest("etcd"))) // Without values it has no name.
+		n.Etcd, _ = etcdconf.ParseManifest(a.readFile(locateManifest("etcd"))) // Without values it has no name.
 		for _, name := range []string{"ETCD_DATA_DIR", "ETCD_WAL_DIR"} {
 			if n.Etcd[name] != "" {
 				n.Etcd[name] = findHostPath(etcd, n.Etcd[name])
@@ -271,13 +273,13 @@ func (n *Node) readComponents(a archive, pods map[string]core.Pod) {
 	maps.DeleteFunc(n.Etcd, func(name, _ string) bool { return !plannedSetting.MatchString(name) })
 	n.Listens = listHosts(n.Etcd["ETCD_LISTEN_PEER_URLS"] + "," + n.Etcd["ETCD_LISTEN_CLIENT_URLS"])
 	advertised := n.Etcd["ETCD_INITIAL_ADVERTISE_PEER_URLS"]
-	if api, found := pods[locateManifest(etcdops.APIServerName)]; found {
+	if api, found := pods[locateManifest(nodeops.APIServerName)]; found {
 		advertised += ",https://" + net.JoinHostPort(readFlags(api)["advertise-address"], "443")
 	}
 	n.Hosts = listHosts(advertised)
 	env, words := n.Env(), slices.Concat(slices.Collect(maps.Values(n.Images)), n.Hosts, n.Listens)
 	odd := slices.ContainsFunc(words, func(word string) bool { return !plainWord().MatchString(word) })
-	if odd || !plainWord().MatchString(env.Name()) || len(env.PeerURLs()) == 0 || etcdops.ValidateDataDir(env.DataDir()) != nil {
+	if odd || !plainWord().MatchString(env.Name()) || len(env.PeerURLs()) == 0 || nodeops.ValidateDataDir(env.DataDir()) != nil {
 		n.Problem = msg.M("rebuild.archive.config", "path", n.Archive)
 	}
 }

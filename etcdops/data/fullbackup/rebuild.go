@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -36,7 +37,7 @@ type Target struct {
 }
 
 // Prepare matches the archives of a backup with the given nodes, and surveys those that have one. It changes nothing.
-func Prepare(ctx context.Context, conns etcdops.Conns, b Backup, peerURLs []string, nodes []etcdops.NodeFacts) (Rebuild, error) {
+func Prepare(ctx context.Context, conns etcdops.Conns, b Backup, peerURLs []string, nodes []nodeops.NodeFacts) (Rebuild, error) {
 	r := Rebuild{Backup: b, PeerURLs: peerURLs}
 	if !b.FindProblem().Zero() {
 		return r, nil
@@ -48,10 +49,10 @@ func Prepare(ctx context.Context, conns etcdops.Conns, b Backup, peerURLs []stri
 	return r, err
 }
 
-func surveyTargets(ctx context.Context, conns etcdops.Conns, b Backup, nodes []etcdops.NodeFacts) ([]Target, error) {
+func surveyTargets(ctx context.Context, conns etcdops.Conns, b Backup, nodes []nodeops.NodeFacts) ([]Target, error) {
 	targets := matchArchives(b, nodes)
 	errs := remote.Each(targets, func(i int, t Target) (err error) {
-		at := slices.IndexFunc(nodes, func(n etcdops.NodeFacts) bool { return n.Node == t.Node })
+		at := slices.IndexFunc(nodes, func(n nodeops.NodeFacts) bool { return n.Node == t.Node })
 		targets[i].Survey, err = runSurvey(ctx, conns, t, nodes[at].Root)
 		return err
 	})
@@ -60,14 +61,14 @@ func surveyTargets(ctx context.Context, conns etcdops.Conns, b Backup, nodes []e
 
 // matchArchives gives each node at most one archive. An address decides before a name, because the certificates are
 // for it, and because without a cluster file a node is named as the operator typed it.
-func matchArchives(b Backup, nodes []etcdops.NodeFacts) (targets []Target) {
+func matchArchives(b Backup, nodes []nodeops.NodeFacts) (targets []Target) {
 	left, matched := slices.Clone(b.Nodes), map[string]Node{}
-	for _, fits := range []func(Node, etcdops.NodeFacts) bool{
-		func(a Node, n etcdops.NodeFacts) bool {
+	for _, fits := range []func(Node, nodeops.NodeFacts) bool{
+		func(a Node, n nodeops.NodeFacts) bool {
 			return slices.ContainsFunc(etcdops.HostsOf(a.Env().PeerURLs()), n.HasAddress)
 		},
-		func(a Node, n etcdops.NodeFacts) bool { return a.Name == n.Node },
-		func(a Node, n etcdops.NodeFacts) bool {
+		func(a Node, n nodeops.NodeFacts) bool { return a.Name == n.Node },
+		func(a Node, n nodeops.NodeFacts) bool {
 			return strings.EqualFold(cmp.Or(a.Hostname, a.Name), n.Host.Hostname)
 		},
 	} {
@@ -100,15 +101,15 @@ func (r Rebuild) Nodes() []string {
 func (r Rebuild) Assume(f etcdops.Facts) etcdops.Facts {
 	f.Nodes = slices.Clone(f.Nodes)
 	for _, t := range r.Targets {
-		if at := slices.IndexFunc(f.Nodes, func(n etcdops.NodeFacts) bool { return n.Node == t.Node }); at >= 0 {
+		if at := slices.IndexFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Node == t.Node }); at >= 0 {
 			f.Nodes[at] = t.assume(f.Nodes[at])
 		}
 	}
 	return f
 }
 
-func (t Target) assume(n etcdops.NodeFacts) etcdops.NodeFacts {
-	masked := etcdops.ServiceFacts{State: etcdops.ServiceStopped, Held: true, HeldByUs: true, SinceSeconds: -1}
+func (t Target) assume(n nodeops.NodeFacts) nodeops.NodeFacts {
+	masked := nodeops.ServiceFacts{State: nodeops.ServiceStopped, Held: true, HeldByUs: true, SinceSeconds: -1}
 	n.Env, n.Data, n.WAL = t.From.Env(), t.Survey.Data, t.Survey.WAL
 	n.Env.Path, n.Env.Values = n.Root+n.Env.Path, maps.Clone(n.Env.Values)
 	for name, value := range n.Env.Values {
@@ -117,13 +118,13 @@ func (t Target) assume(n etcdops.NodeFacts) etcdops.NodeFacts {
 		}
 	}
 	if t.From.HasPods() {
-		n.API, n.APIServer = masked, etcdops.APIServerPod
+		n.API, n.APIServer = masked, nodeops.APIServerPod
 	}
 	if unit := t.From.Unit; unit.Name != "" {
-		n.Platform, n.Unit, n.Service.User = etcdops.PlatformSystemd, unit.Name, unit.User
+		n.Platform, n.Unit, n.Service.User = nodeops.PlatformSystemd, unit.Name, unit.User
 		return n
 	}
-	n.Platform, n.Service = etcdops.PlatformKubeadm, masked
+	n.Platform, n.Service = nodeops.PlatformKubeadm, masked
 	if v, known := t.From.Version("etcd"); known {
 		n.Versions.Etcd = v.String()
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -36,8 +37,8 @@ type Survey struct {
 	Etcdutl        string `json:"etcdutl,omitempty"`
 	EtcdutlVersion string `json:"etcdutl_version,omitempty"`
 	// Data and WAL are etcd's directories. WAL is zero unless it is configured.
-	Data etcdops.DirFacts `json:"data"`
-	WAL  etcdops.DirFacts `json:"wal,omitzero"`
+	Data nodeops.DirFacts `json:"data"`
+	WAL  nodeops.DirFacts `json:"wal,omitzero"`
 	// Resolved has the addresses of the archive's host names.
 	Resolved map[string][]string `json:"resolved,omitempty"`
 
@@ -118,7 +119,7 @@ func parseSurvey(answers map[string]string, from Node, root string) Survey {
 	if s.Pods, err = strconv.Atoi(answers["pods"]); err != nil {
 		s.Pods = -1
 	}
-	version, known := etcdops.ParseVersion(strings.TrimPrefix(answers["etcdutl-version"], "etcdutl version:"))
+	version, known := nodeops.ParseVersion(strings.TrimPrefix(answers["etcdutl-version"], "etcdutl version:"))
 	if known && isPlainPath(answers["etcdutl"]) {
 		s.Etcdutl, s.EtcdutlVersion = answers["etcdutl"], version.String()
 	}
@@ -128,13 +129,13 @@ func parseSurvey(answers map[string]string, from Node, root string) Survey {
 	return s
 }
 
-func parseDir(answers map[string]string, root, dir string) etcdops.DirFacts {
+func parseDir(answers map[string]string, root, dir string) nodeops.DirFacts {
 	if dir == "" {
-		return etcdops.DirFacts{}
+		return nodeops.DirFacts{}
 	}
 	key := "dir:" + dir
 	state := answers[key]
-	d := etcdops.DirFacts{Path: root + dir, Exists: state != "absent", MountPoint: answers[key+":mount"] == "yes", Empty: state == "empty", FreeInodes: -1}
+	d := nodeops.DirFacts{Path: root + dir, Exists: state != "absent", MountPoint: answers[key+":mount"] == "yes", Empty: state == "empty", FreeInodes: -1}
 	if resolved := answers[key+":real"]; resolved != path.Clean(d.Path) {
 		d.Real = resolved
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 // Unit is the systemd unit that ran etcd.
@@ -97,7 +97,7 @@ func (a archive) findLabRoots() (roots []string) {
 				if setting[1] != "EnvironmentFile" || c != '/' || i == 0 {
 					continue
 				}
-				values, _ := etcdops.ParseEnv(a.readFile(setting[2][i:])) // Without values it is not etcd's.
+				values, _ := etcdconf.ParseEnv(a.readFile(setting[2][i:])) // Without values it is not etcd's.
 				if root := setting[2][:i]; isBelow(values["ETCD_DATA_DIR"], root) {
 					roots = append(roots, root)
 				}
@@ -119,7 +119,7 @@ func (n *Node) trimRoot(name string, roots []string) string {
 }
 
 func (n *Node) readEnvFile(a archive, name string) {
-	values, _ := etcdops.ParseEnv(a.readFile(name)) // Without values it is not etcd's.
+	values, _ := etcdconf.ParseEnv(a.readFile(name)) // Without values it is not etcd's.
 	if maps.Copy(n.Etcd, values); values["ETCD_DATA_DIR"] != "" {
 		n.Unit.EnvFile = name
 	}

@@ -24,7 +24,7 @@ func Registry(x etcddb.Index) string {
 
 // Found is an object that exists in a copy, with its last change.
 type Found struct {
-	Object
+	kubeobject.Object
 	Change etcddb.Change
 }
 
@@ -36,7 +36,7 @@ func List(x etcddb.Index) []Found {
 	}
 	var all []Found
 	for i, c := range x.Changes {
-		if o, ok := Of(registry, c.Key); ok && last[c.Key] == i && !c.Deleted {
+		if o, ok := kubeobject.Of(registry, c.Key); ok && last[c.Key] == i && !c.Deleted {
 			all = append(all, Found{o, c})
 		}
 	}
@@ -48,11 +48,11 @@ func List(x etcddb.Index) []Found {
 func All(keys etcddb.KeyList, namespace string) iter.Seq[Found] {
 	type directory struct {
 		path string
-		of   Object // the kind and namespace of every object in it
+		of   kubeobject.Object // the kind and namespace of every object in it
 	}
 	var dirs []directory
 	for _, path := range keys.Dirs() {
-		if o, ok := Of(keys.Registry, path+"name"); ok && (namespace == "" || o.Namespace == namespace) {
+		if o, ok := kubeobject.Of(keys.Registry, path+"name"); ok && (namespace == "" || o.Namespace == namespace) {
 			dirs = append(dirs, directory{path, o})
 		}
 	}
@@ -72,16 +72,16 @@ func All(keys etcddb.KeyList, namespace string) iter.Seq[Found] {
 // Difference is what happens to the objects on the way from one copy to another: whoever restores the second one
 // in the place of the first loses Removed, and gets the others as they are there.
 type Difference struct {
-	Removed []Object `json:"removed"`
-	Changed []Object `json:"changed"`
-	Added   []Object `json:"added"`
+	Removed []kubeobject.Object `json:"removed"`
+	Changed []kubeobject.Object `json:"changed"`
+	Added   []kubeobject.Object `json:"added"`
 }
 
 // Diff compares the objects of two copies of one Kubernetes. One is changed where its value differs; see
 // etcddb.Change.LeavesSameValue.
 func Diff(from, to etcddb.Index) Difference {
-	d := Difference{Removed: []Object{}, Changed: []Object{}, Added: []Object{}}
-	was := map[Object]etcddb.Change{}
+	d := Difference{Removed: []kubeobject.Object{}, Changed: []kubeobject.Object{}, Added: []kubeobject.Object{}}
+	was := map[kubeobject.Object]etcddb.Change{}
 	for _, o := range List(from) {
 		was[o.Object] = o.Change
 	}
@@ -104,7 +104,9 @@ func Diff(from, to etcddb.Index) Difference {
 
 // Lasting is the difference without what the parts of Kubernetes write all the time.
 func (d Difference) Lasting() Difference {
-	lasting := func(all []Object) []Object { return slices.DeleteFunc(slices.Clone(all), Object.Fleeting) }
+	lasting := func(all []kubeobject.Object) []kubeobject.Object {
+		return slices.DeleteFunc(slices.Clone(all), kubeobject.Object.Fleeting)
+	}
 	return Difference{lasting(d.Removed), lasting(d.Changed), lasting(d.Added)}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 )
 
 func TestObjectOfAKey(t *testing.T) {
@@ -34,7 +35,7 @@ func TestObjectOfAKey(t *testing.T) {
 		"compact_rev_key":                                                              "",
 		"":                                                                             "",
 	} {
-		o, ok := Of("/registry", key)
+		o, ok := kubeobject.Of("/registry", key)
 		if got := o.String(); ok != (want != "") || ok && got != want {
 			t.Errorf("%q is %q, %t; it should be %q", key, got, ok, want)
 		}
@@ -47,14 +48,14 @@ func TestKindAsItIsTyped(t *testing.T) {
 		"ingresses": "Ingress", "nodes": "Node", "NS": "Namespace", "widget": "widgets.example.com", "widgets.example.com": "widgets.example.com",
 		"policy": "policies.example.com", "deployments.v1.apps": "Deployment", "roles.rbac": "Role", "pods.v1.": "Pod",
 	} {
-		if !(Object{Kind: kind}).Is(typed) {
+		if !(kubeobject.Object{Kind: kind}).Is(typed) {
 			t.Errorf("%s is no %s", typed, kind)
 		}
 	}
 	for typed, kind := range map[string]string{
 		"pod": "Deployment", "widgets.other.com": "widgets.example.com", "": "Deployment", "services": "Deployment", "services.serving.knative.dev": "Service",
 	} {
-		if (Object{Kind: kind}).Is(typed) {
+		if (kubeobject.Object{Kind: kind}).Is(typed) {
 			t.Errorf("%q is a %s", typed, kind)
 		}
 	}
@@ -72,7 +73,7 @@ func TestDiff(t *testing.T) {
 		put(2, "namespaces/shop"), put(3, "pods/shop/a"), put(4, "pods/shop/b"), put(5, "events/shop/x"), put(6, "secrets/shop/s"), gone(7, "secrets/shop/s"),
 	}}
 	to := etcddb.Index{Changes: append(slices.Clone(from.Changes), gone(8, "pods/shop/a"), put(9, "pods/shop/b"), gone(10, "events/shop/x"), put(11, "secrets/shop/s"))}
-	names := func(all []Object) string {
+	names := func(all []kubeobject.Object) string {
 		var names []string
 		for _, o := range all {
 			names = append(names, o.String())
@@ -178,8 +179,8 @@ func FuzzDecode(f *testing.F) {
 // TestCountsInWords: a sentence names only what happens, and says that disks stay behind.
 func TestCountsInWords(t *testing.T) {
 	c := Difference{
-		Removed: []Object{{Kind: "Pod", Name: "a"}, {Kind: "PersistentVolume", Name: "v"}, {Kind: "Event", Name: "e"}},
-		Added:   []Object{{Kind: "Secret", Name: "s"}},
+		Removed: []kubeobject.Object{{Kind: "Pod", Name: "a"}, {Kind: "PersistentVolume", Name: "v"}, {Kind: "Event", Name: "e"}},
+		Added:   []kubeobject.Object{{Kind: "Secret", Name: "s"}},
 	}.Count()
 	for want, got := range map[string]string{
 		"2 objects will be deleted, 1 deleted object will be restored. This includes a PersistentVolume: its disk and contents are unchanged.":       msg.New("en").S(c.Message(true)),

@@ -70,7 +70,7 @@ func (s Stored) MadeAgain() bool {
 	case "": // a record of one pod, such as a CiliumEndpoint
 		return slices.ContainsFunc(s.GetOwnerReferences(), func(o meta.OwnerReference) bool { return builtinKind(o.APIVersion, o.Kind) == "Pod" })
 	default:
-		return Object{Kind: kind, Name: s.GetName()}.Generated() || slices.Contains(createdBy[kind], owner)
+		return kubeobject.Object{Kind: kind, Name: s.GetName()}.Generated() || slices.Contains(createdBy[kind], owner)
 	}
 }
 

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logfacts"
 	"github.com/novatui/novatui/etcdops/logs/logread"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/substring"
 )
 
@@ -22,7 +22,7 @@ type input struct {
 	recent   []line // the newest lines that are not over
 	facts    logfacts.Facts
 	tool     toolFacts
-	version  etcdops.Version
+	version  nodeops.Version
 	members  int // of the cluster, or Unknown
 	down     int
 	speakers []Speaker
@@ -117,9 +117,9 @@ func (x *input) findVersion() {
 }
 
 // parseVersion reads a version as people and tools write it, with whatever stands behind it.
-func parseVersion(s string) (etcdops.Version, bool) {
+func parseVersion(s string) (nodeops.Version, bool) {
 	s, _, _ = strings.Cut(strings.TrimSpace(s), " ")
-	return etcdops.ParseVersion(s)
+	return nodeops.ParseVersion(s)
 }
 
 // IsVersion reports whether a text names a release, such as 3.5.9 or v3.6.

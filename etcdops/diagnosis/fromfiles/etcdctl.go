@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis/explain"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/majority"
 )
 
@@ -83,7 +83,7 @@ func (r *reader) readTool(name string, content []byte) bool {
 			r.tools.members = object.Members[:min(len(object.Members), maxMembers)]
 			return true
 		}
-		alarms, err := etcdops.ParseAlarms(content)
+		alarms, err := nodeops.ParseAlarms(content)
 		r.addAlarms(alarms, logrules.Etcdctl, name)
 		isEmpty := err == nil && len(alarms) == 0 && strings.HasSuffix(name, "alarm_list.json") // Only its name tells.
 		r.tools.noAlarm = r.tools.noAlarm || isEmpty

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
 // Status is what is known about a step.
@@ -62,23 +64,23 @@ func (r Runbook) CountObservable() (n int) {
 }
 
 // IsStopped reports whether a node shows the effect Stopped.
-func IsStopped(n etcdops.NodeFacts) bool {
+func IsStopped(n nodeops.NodeFacts) bool {
 	return n.Reachable && n.Service.Down() && n.Service.Enabled != "enabled" && !runsEtcd(n)
 }
 
-func runsEtcd(n etcdops.NodeFacts) bool {
+func runsEtcd(n nodeops.NodeFacts) bool {
 	return n.Endpoint.Answers || n.Endpoint.PeerAnswers || len(n.Data.Holders) > 0 ||
-		slices.ContainsFunc(n.Ports, func(p etcdops.PortFact) bool { return p.Listening && p.Use == "peer" })
+		slices.ContainsFunc(n.Ports, func(p etcdconf.PortFact) bool { return p.Listening && p.Use == "peer" })
 }
 
-func isVoting(e etcdops.EndpointFacts) bool { return e.Answers && e.Healthy && !e.Learner }
+func isVoting(e nodeops.EndpointFacts) bool { return e.Answers && e.Healthy && !e.Learner }
 
-func lists(e etcdops.EndpointFacts, id string) bool {
-	return slices.ContainsFunc(e.OwnMembers, func(m etcdops.Member) bool { return m.ID == id })
+func lists(e nodeops.EndpointFacts, id string) bool {
+	return slices.ContainsFunc(e.OwnMembers, func(m nodeops.Member) bool { return m.ID == id })
 }
 
 // hasBackup compares names only, since the probe resolves symbolic links.
-func hasBackup(n etcdops.NodeFacts, backup string) bool {
+func hasBackup(n nodeops.NodeFacts, backup string) bool {
 	return slices.ContainsFunc(n.Asides, func(dir string) bool { return path.Base(dir) == path.Base(backup) })
 }
 
@@ -89,7 +91,7 @@ type observer struct {
 	progress Progress
 }
 
-func (o observer) node(name string) etcdops.NodeFacts {
+func (o observer) node(name string) nodeops.NodeFacts {
 	n, _ := o.facts.NodeByName(name)
 	return n
 }
@@ -188,7 +190,7 @@ func (o observer) servesNewCluster() bool {
 }
 
 // lacksData reports whether a member serves less than the runbook restores, or another Kubernetes.
-func (o observer) lacksData(e etcdops.EndpointFacts) bool {
+func (o observer) lacksData(e nodeops.EndpointFacts) bool {
 	k, uid := e.Kubernetes, o.Goal.KubernetesUID
 	return e.Revision < o.Goal.Revision || uid != "" && (k.Known() && k.UID != uid || k.Absent || k.Orphaned)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 const backup = "/db/etcd.novatui-1"
@@ -30,27 +31,27 @@ func newWatch(t *testing.T, goal runbook.Goal, effects ...runbook.Effect) *watch
 		w.book.Steps = append(w.book.Steps, runbook.Step{ID: string(e.Kind) + "/" + e.Node, Effect: e})
 	}
 	for _, name := range goal.Nodes {
-		w.facts.Nodes = append(w.facts.Nodes, etcdops.NodeFacts{
-			Node: name, Reachable: true, Platform: etcdops.PlatformRKE2, WAL: etcdops.DirFacts{HasWAL: true}, Distro: distro.Facts{Program: "/usr/bin/rke2"},
+		w.facts.Nodes = append(w.facts.Nodes, nodeops.NodeFacts{
+			Node: name, Reachable: true, Platform: nodeops.PlatformRKE2, WAL: nodeops.DirFacts{HasWAL: true}, Distro: distro.Facts{Program: "/usr/bin/rke2"},
 		})
 		w.serve(name, name, "a", "b", "c")
 	}
 	return w
 }
 
-func (w *watch) node(name string) *etcdops.NodeFacts { return &w.facts.Nodes[name[0]-'a'] }
+func (w *watch) node(name string) *nodeops.NodeFacts { return &w.facts.Nodes[name[0]-'a'] }
 
 func (w *watch) serve(name, id string, members ...string) {
 	n := w.node(name)
-	n.Service = etcdops.ServiceFacts{State: etcdops.ServiceRunning, Enabled: "enabled", MainPID: 100}
-	n.Endpoint = etcdops.EndpointFacts{Answers: true, Healthy: true, ClusterID: "1", MemberID: id, Revision: 1000}
+	n.Service = nodeops.ServiceFacts{State: nodeops.ServiceRunning, Enabled: "enabled", MainPID: 100}
+	n.Endpoint = nodeops.EndpointFacts{Answers: true, Healthy: true, ClusterID: "1", MemberID: id, Revision: 1000}
 	for _, member := range members {
-		n.Endpoint.OwnMembers = append(n.Endpoint.OwnMembers, etcdops.Member{ID: member})
+		n.Endpoint.OwnMembers = append(n.Endpoint.OwnMembers, nodeops.Member{ID: member})
 	}
 }
 
 func (w *watch) stop(name string) {
-	w.node(name).Service, w.node(name).Endpoint = etcdops.ServiceFacts{State: etcdops.ServiceStopped, Enabled: "disabled"}, etcdops.EndpointFacts{}
+	w.node(name).Service, w.node(name).Endpoint = nodeops.ServiceFacts{State: nodeops.ServiceStopped, Enabled: "disabled"}, nodeops.EndpointFacts{}
 }
 
 // expect observes, and compares the newly observed steps and the warnings ("!KIND/NODE").
@@ -121,8 +122,8 @@ func TestRestore(t *testing.T) {
 
 func TestStopNeedsEvidence(t *testing.T) {
 	w := newRestore(t)
-	*w.node("a") = etcdops.NodeFacts{Node: "a"}
-	w.node("b").Service = etcdops.ServiceFacts{State: etcdops.ServiceStopped}
+	*w.node("a") = nodeops.NodeFacts{Node: "a"}
+	w.node("b").Service = nodeops.ServiceFacts{State: nodeops.ServiceStopped}
 	w.stop("c")
 	w.expect("stopped/c", "!still-running/b")
 	if a, current := w.progress["stopped/a"], w.book.FindCurrent(w.progress); a != runbook.Unknown || current != 0 {
@@ -141,7 +142,7 @@ func TestWarnings(t *testing.T) {
 		"!old-member/c":    func(w *watch) { w.serve("c", "c", "a", "b", "c") },
 		"!data-missing/a":  func(w *watch) { w.serve("a", "a", "a"); w.node("a").Endpoint.Revision = 899 },
 		" !data-missing/a": func(w *watch) { w.serve("a", "a", "a"); w.node("a").Endpoint.Kubernetes.UID = "new" },
-		"":                 func(w *watch) { w.serve("a", "a", "a"); w.node("a").Service.State = etcdops.ServiceStopped }, // the reset's own etcd
+		"":                 func(w *watch) { w.serve("a", "a", "a"); w.node("a").Service.State = nodeops.ServiceStopped }, // the reset's own etcd
 	} {
 		w := newRestore(t)
 		w.reset()
@@ -162,7 +163,7 @@ func TestRestartOfHealthyMember(t *testing.T) {
 func TestCrashLoopIsNoRestart(t *testing.T) {
 	w := newWatch(t, runbook.Goal{}, runbook.Effect{Kind: runbook.Starting, Node: "b", PID: 100})
 	w.stop("b")
-	w.node("b").Service = etcdops.ServiceFacts{State: etcdops.ServiceStarting, MainPID: 200, Restarts: 7}
+	w.node("b").Service = nodeops.ServiceFacts{State: nodeops.ServiceStarting, MainPID: 200, Restarts: 7}
 	w.expect()
 	w.node("b").Service.Restarts = 0
 	w.expect("starting/b")

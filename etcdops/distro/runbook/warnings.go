@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -50,7 +50,7 @@ func (o observer) listWarnings() []Warning {
 }
 
 // isSecondCluster reports whether a node's member is alone, or new and in another cluster than the seed.
-func (o observer) isSecondCluster(n etcdops.NodeFacts) bool {
+func (o observer) isSecondCluster(n nodeops.NodeFacts) bool {
 	own, seed := n.Endpoint, o.node(o.Goal.Seed).Endpoint
 	if n.Node == o.Goal.Seed || !own.Answers || len(o.Goal.Nodes) < 2 {
 		return false
@@ -61,7 +61,7 @@ func (o observer) isSecondCluster(n etcdops.NodeFacts) bool {
 }
 
 // cameUpEmpty also covers a seed that lost its data in another way than by the runbook, after it was stopped.
-func (o observer) cameUpEmpty(n etcdops.NodeFacts) bool {
+func (o observer) cameUpEmpty(n nodeops.NodeFacts) bool {
 	if n.Node != o.Goal.Seed || !o.Goal.Replaces || !n.Endpoint.Answers || !n.Endpoint.Healthy || !o.lacksData(n.Endpoint) {
 		return false
 	}
@@ -69,13 +69,13 @@ func (o observer) cameUpEmpty(n etcdops.NodeFacts) bool {
 }
 
 // isOldMember reports whether a node responds as the member that the new cluster, or the removal, has left behind.
-func (o observer) isOldMember(n etcdops.NodeFacts) bool {
+func (o observer) isOldMember(n nodeops.NodeFacts) bool {
 	isLeftBehind := o.wasObserved(Removed, n.Node) || o.wasObserved(Reset, o.Goal.Seed) || o.isSeedReplaced()
 	return isLeftBehind && n.Endpoint.Answers && n.Endpoint.MemberID == o.findOldID(n.Node)
 }
 
 // outlivesUnit leaves out the seed from its backup on, because the vendor's reset runs etcd without the unit.
-func (o observer) outlivesUnit(n etcdops.NodeFacts) bool {
+func (o observer) outlivesUnit(n nodeops.NodeFacts) bool {
 	isResetting := n.Node == o.Goal.Seed && o.wasObserved(Renamed, n.Node)
 	isReplaced := slices.ContainsFunc(o.Steps, func(s Step) bool { return s.Effect.Kind == Renamed && s.Effect.Node == n.Node })
 	return isReplaced && !isResetting && n.Reachable && n.Service.Down() && runsEtcd(n)
@@ -98,7 +98,7 @@ func (o observer) findOldID(node string) string {
 }
 
 // formatStop returns the command that stops a node's etcd at once.
-func formatStop(p etcdops.Platform, n etcdops.NodeFacts) string {
+func formatStop(p nodeops.Platform, n nodeops.NodeFacts) string {
 	layout := p.Traits().Distro
 	if layout == nil {
 		return ""

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/logtest"
 )
 
@@ -36,17 +37,17 @@ func FuzzParse(f *testing.F) {
 	f.Add(`2022-02-03T22:40:02.301472214Z stderr F {"msg":"x","error":{"a":["b\"]"]},"n":1.5e3,"u":"\u00`)
 	f.Add("{\"msg\":\"\x1b[2J\u202e\",\"error\":\"\\")
 	f.Fuzz(func(t *testing.T, text string) {
-		l := etcdlog.Parse(etcdops.LogLine{N: 1, Text: text})
+		l := etcdlog.Parse(nodeops.LogLine{N: 1, Text: text})
 		if len(l.Text) > etcdlog.MaxText+len("…") || strings.ContainsAny(l.Text, "\x1b\n\r") || !utf8.ValidString(l.Text) {
 			t.Errorf("shown as %q", l.Text)
 		}
 		if len(l.Fields) > 64 {
 			t.Errorf("%d fields", len(l.Fields))
 		}
-		v := diagnosis.Diagnose(etcdops.Facts{Nodes: []etcdops.NodeFacts{{
+		v := diagnosis.Diagnose(etcdops.Facts{Nodes: []nodeops.NodeFacts{{
 			Node: "master-1", Reachable: true,
-			Service: etcdops.ServiceFacts{Name: "etcd.service", State: etcdops.ServiceFailed, ExitCode: "exited", ExitStatus: 1},
-			Journal: []etcdops.LogLine{{N: 1, Text: text}, {N: 2, Text: text, PID: 3}},
+			Service: nodeops.ServiceFacts{Name: "etcd.service", State: nodeops.ServiceFailed, ExitCode: "exited", ExitStatus: 1},
+			Journal: []nodeops.LogLine{{N: 1, Text: text}, {N: 2, Text: text, PID: 3}},
 		}}})
 		if len(v.Members) != 1 {
 			t.Errorf("%d members", len(v.Members))

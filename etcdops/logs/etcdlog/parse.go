@@ -10,7 +10,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/untrusted"
 )
 
@@ -68,7 +68,7 @@ func (l Line) Field(key string) string {
 // systemd or of the kernel, each with or without what journalctl, a container
 // runtime or a shell puts before it. It never fails: what it does not know is
 // plain text.
-func Parse(in etcdops.LogLine) Line {
+func Parse(in nodeops.LogLine) Line {
 	text := in.Text
 	if len(text) > maxLineBytes {
 		text = text[:maxLineBytes]

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func TestParse(t *testing.T) {
@@ -32,7 +32,7 @@ func TestParse(t *testing.T) {
 		{"nothing", ``, Line{Origin: Etcd}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			got := Parse(etcdops.LogLine{Text: c.in})
+			got := Parse(nodeops.LogLine{Text: c.in})
 			if got.Origin != c.want.Origin || got.Level != c.want.Level || got.Msg != c.want.Msg || got.Err != c.want.Err ||
 				got.Caller != c.want.Caller || got.PID != c.want.PID || got.Structured != c.want.Structured {
 				t.Errorf("got  %+v\nwant %+v", got, c.want)

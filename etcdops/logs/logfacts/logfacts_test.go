@@ -5,14 +5,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func readFacts(text string) *Facts {
 	var f Facts
 	for i, l := range strings.Split(text, "\n") {
-		f.Read(etcdlog.Parse(etcdops.LogLine{Text: l}), l, i)
+		f.Read(etcdlog.Parse(nodeops.LogLine{Text: l}), l, i)
 	}
 	return &f
 }

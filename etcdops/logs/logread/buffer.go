@@ -7,11 +7,11 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // Bounds of what is kept of a source, however long it is.
@@ -190,7 +190,7 @@ func (b *buffer) listEntries(file string) (entries []*Entry) {
 			if e.Message == "" {
 				e.Host, _, e.Message = etcdlog.SplitPrefix(e.Text)
 			}
-			e.Parsed = etcdlog.Parse(etcdops.LogLine{N: r.number, Text: e.Text})
+			e.Parsed = etcdlog.Parse(nodeops.LogLine{N: r.number, Text: e.Text})
 			e.Time, e.isTimed = readTime(e)
 			e.classify()
 			entries = append(entries, e)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // Index finds the rules to which a line says something, by the literals that it has.
@@ -195,7 +196,7 @@ type Facts struct {
 	// IsOver reports whether a symptom that can pass has passed.
 	IsOver func(*Hit) bool
 	// Version is that of etcd, zero where it is not known.
-	Version etcdops.Version
+	Version nodeops.Version
 }
 
 // Finding is a rule that holds over a run.
@@ -282,7 +283,7 @@ func (r *Run) evidence(n int, known Facts) (hits []*Hit, whole bool) {
 }
 
 // confidence is how sure the rule is of a version of etcd.
-func (r *Rule) confidence(v etcdops.Version) (etcdops.Confidence, bool) {
+func (r *Rule) confidence(v nodeops.Version) (etcdops.Confidence, bool) {
 	switch {
 	case len(r.Versions) == 0 && (r.Defect == "" || r.Later):
 		return r.Confidence, true

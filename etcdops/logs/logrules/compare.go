@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/etcdops/logs/logfacts"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // comparisons are what a rule can ask of the values in a run. Each returns the values that show the fault, or "".
@@ -38,7 +38,7 @@ func parseMinor(version string) (minor int, ok bool) {
 	if strings.Count(version, ".") == 1 {
 		version += ".0"
 	}
-	v, ok := etcdops.ParseVersion(version)
+	v, ok := nodeops.ParseVersion(version)
 	return v.Minor, ok && v.Major == 3
 }
 

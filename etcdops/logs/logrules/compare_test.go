@@ -5,14 +5,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func readValues(log string) *runValues {
 	var v runValues
 	for line := range strings.Lines(log) {
-		v.read(NewLine(etcdlog.Parse(etcdops.LogLine{Text: line}), true))
+		v.read(NewLine(etcdlog.Parse(nodeops.LogLine{Text: line}), true))
 	}
 	return &v
 }

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 func TestSays(t *testing.T) {
@@ -80,7 +80,7 @@ func TestRulesOfLongerMessages(t *testing.T) {
 			var set Literals
 			ix.Scan([]byte(text), &set)
 			run := ix.NewRun(KeepEach, func(r *Rule) bool { return r.ID == c.rule })
-			if found := run.Add(NewLine(etcdlog.Parse(etcdops.LogLine{Text: text}), false), 1, 1, &set); len(found) > 0 != want {
+			if found := run.Add(NewLine(etcdlog.Parse(nodeops.LogLine{Text: text}), false), 1, 1, &set); len(found) > 0 != want {
 				t.Errorf("%s: %d hits in %s", c.rule, len(found), text)
 			}
 		}

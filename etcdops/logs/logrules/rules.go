@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // Cause is what is known of a cause, whatever led to it (rules/causes.yaml).
@@ -176,7 +177,7 @@ type Rule struct {
 	Remedy Remedy `yaml:"remedy"`
 	// Defect is the defect of etcd that the lines show. The rule holds in the releases that have
 	// it, and its texts name the one that repairs it.
-	Defect etcdops.Defect `yaml:"defect"`
+	Defect nodeops.Defect `yaml:"defect"`
 	// Later says that the lines are also written by later releases, which meet what the defect
 	// has left behind.
 	Later bool `yaml:"later"`

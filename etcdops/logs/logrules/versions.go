@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // versions is a range of versions of etcd, both ends in it.
-type versions struct{ from, to etcdops.Version }
+type versions struct{ from, to nodeops.Version }
 
-func (r versions) has(v etcdops.Version) bool {
+func (r versions) has(v nodeops.Version) bool {
 	return v.AtLeast(r.from.Major, r.from.Minor, r.from.Patch) && r.to.AtLeast(v.Major, v.Minor, v.Patch)
 }
 
@@ -20,8 +20,8 @@ func parseVersions(s string) (versions, error) {
 	if !two {
 		to = from
 	}
-	a, ok := etcdops.ParseVersion(from)
-	b, ok2 := etcdops.ParseVersion(to)
+	a, ok := nodeops.ParseVersion(from)
+	b, ok2 := nodeops.ParseVersion(to)
 	if !ok || !ok2 {
 		return versions{}, fmt.Errorf("versions %q", s)
 	}

@@ -6,19 +6,20 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // TokenHash is that of every server's token in NewDistroFacts.
 const TokenHash = "0123456789ab"
 
 // NewDistroFacts is NewFacts for three servers of K3s, RKE2 or k0s. All but the first are configured to join.
-func NewDistroFacts(platform etcdops.Platform) (etcdops.Facts, etcdops.Verdict) {
+func NewDistroFacts(platform nodeops.Platform) (etcdops.Facts, etcdops.Verdict) {
 	f, v := NewFacts(3)
 	l := platform.Traits().Distro
 	f.Config.Platform = string(platform)
 	for i := range f.Nodes {
 		n := &f.Nodes[i]
-		n.Platform, n.Host.Hostname, n.Service.Enabled, n.Readyz = platform, n.Node, "enabled", etcdops.ReadyzFacts{Asked: true, OK: true}
+		n.Platform, n.Host.Hostname, n.Service.Enabled, n.Readyz = platform, n.Node, "enabled", nodeops.ReadyzFacts{Asked: true, OK: true}
 		n.Endpoint.OwnMembers = slices.Clone(f.Members)
 		n.Distro = distro.Facts{
 			Program: "/usr/local/bin/" + l.Program, Version: "v1.35.1+" + l.Program, Unit: l.Unit, DataDir: l.DataDir, ConfigFile: l.ConfigFile,
@@ -45,9 +46,9 @@ func NewDistroFacts(platform etcdops.Platform) (etcdops.Facts, etcdops.Verdict) 
 }
 
 // NewDistroSnapshot returns an intact snapshot of that cluster on a node.
-func NewDistroSnapshot(f etcdops.Facts, node string) etcdops.Snapshot {
-	s := etcdops.Snapshot{
-		Node: node, Path: "/backup/snapshot", Revision: 900, TotalKeys: 500, Hash: etcdops.HashOK, ContentBytes: 1 << 20,
+func NewDistroSnapshot(f etcdops.Facts, node string) nodeops.Snapshot {
+	s := nodeops.Snapshot{
+		Node: node, Path: "/backup/snapshot", Revision: 900, TotalKeys: 500, Hash: nodeops.HashOK, ContentBytes: 1 << 20,
 		SHA256: fmt.Sprintf("%064x", 1), ContentSHA256: fmt.Sprintf("%064x", 1), PeerURLs: f.Members[0].PeerURLs, ClusterVersion: "3.7.0",
 	}
 	s.Distro.TokenHashes, s.Distro.Release = []string{TokenHash}, f.Nodes[0].Distro.Version

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/monitor"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/theme"
@@ -109,7 +110,7 @@ func FindNewestSnapshot(f etcdops.Facts) time.Time {
 	return taken
 }
 
-func findNewestSnapshot(snapshots []etcdops.Snapshot) (newest etcdops.Snapshot, taken time.Time) {
+func findNewestSnapshot(snapshots []nodeops.Snapshot) (newest nodeops.Snapshot, taken time.Time) {
 	for _, s := range snapshots {
 		if s.Usable() && s.Trusted() && !s.Foreign && (s.Kind == "" || s.Kind == etcddb.Snapshot) && dateTaking(s).After(taken) {
 			newest, taken = s, dateTaking(s)
@@ -119,7 +120,7 @@ func findNewestSnapshot(snapshots []etcdops.Snapshot) (newest etcdops.Snapshot, 
 }
 
 // dateTaking returns when a snapshot was saved, where that is known. Its last Lease is older by some seconds.
-func dateTaking(s etcdops.Snapshot) time.Time {
+func dateTaking(s nodeops.Snapshot) time.Time {
 	return etcddb.Copy{Path: s.Path, Member: s.Member, Modified: s.Modified, Kubernetes: etcddb.Kubernetes{AsOf: s.Time()}}.DateTaking()
 }
 
@@ -150,22 +151,22 @@ func (v View) describeNewestSnapshot() (m msg.Msg, recent bool) {
 // listPassedChecks returns what was observed on every node and is fine.
 func (v View) listPassedChecks() []msg.Msg {
 	nodes := v.Facts.Nodes
-	onAll := func(ok func(etcdops.NodeFacts) bool) bool {
-		return len(nodes) > 0 && !slices.ContainsFunc(nodes, func(n etcdops.NodeFacts) bool { return !ok(n) })
+	onAll := func(ok func(nodeops.NodeFacts) bool) bool {
+		return len(nodes) > 0 && !slices.ContainsFunc(nodes, func(n nodeops.NodeFacts) bool { return !ok(n) })
 	}
 	var passed []msg.Msg
-	if len(nodes) > 1 && onAll(func(n etcdops.NodeFacts) bool {
+	if len(nodes) > 1 && onAll(func(n nodeops.NodeFacts) bool {
 		return n.Endpoint.Hash != "" && n.Endpoint.Hash == nodes[0].Endpoint.Hash
 	}) {
 		passed = append(passed, msg.M("ui.dash.check.hashes", "age", v.P.Age(v.Now.Sub(v.Facts.CollectedAt))))
 	}
 	// A verdict has a threat only as its message, and the wizard must not evaluate the certificates a second time.
 	kubernetesDue := slices.ContainsFunc(v.Verdict.Threats, func(m msg.Msg) bool { return m.ID == "threat.kube-certs" })
-	if !kubernetesDue && onAll(func(n etcdops.NodeFacts) bool { return findExpiry(n).Sub(v.Now) >= etcdops.CertSoon }) {
-		first := slices.MinFunc(nodes, func(a, b etcdops.NodeFacts) int { return findExpiry(a).Compare(findExpiry(b)) })
+	if !kubernetesDue && onAll(func(n nodeops.NodeFacts) bool { return findExpiry(n).Sub(v.Now) >= etcdops.CertSoon }) {
+		first := slices.MinFunc(nodes, func(a, b nodeops.NodeFacts) int { return findExpiry(a).Compare(findExpiry(b)) })
 		passed = append(passed, msg.M("ui.dash.check.certs", "d", v.P.Age(findExpiry(first).Sub(v.Now))))
 	}
-	inSync := func(n etcdops.NodeFacts) bool {
+	inSync := func(n nodeops.NodeFacts) bool {
 		_, off := v.Facts.ClockOff(n.Node)
 		return n.Reachable && n.Host.SkewErrorMillis >= 0 && !off
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/monitor"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/overlay"
@@ -58,7 +59,7 @@ func TestWritesAtRiskAgeWithTheSnapshot(t *testing.T) {
 
 func TestFreshSnapshotHasItsOwnAgeAndNoWritesAtRisk(t *testing.T) {
 	saved := time.Date(2027, 1, 5, 16, 2, 50, 0, time.UTC)
-	s := etcdops.Snapshot{Path: "/b/etcd_snapshot_lab_2027-01-05_160250.db", Modified: saved, AsOf: saved.Add(-16 * time.Second)}
+	s := nodeops.Snapshot{Path: "/b/etcd_snapshot_lab_2027-01-05_160250.db", Modified: saved, AsOf: saved.Add(-16 * time.Second)}
 	if got := dateTaking(s); !got.Equal(saved) {
 		t.Errorf("got %v, want %v", got, saved)
 	}
@@ -66,7 +67,7 @@ func TestFreshSnapshotHasItsOwnAgeAndNoWritesAtRisk(t *testing.T) {
 	v.Verdict.PotentialLoss.DisksLost = etcdops.LossEstimate{Source: etcdops.LossSourceSnapshot, Seconds: new(int64(1)), Revision: 449}
 	v.Now, v.Monitor = v.Facts.CollectedAt.Add(14*time.Second), &monitor.Monitor{}
 	for revision, want := range map[int64]string{449: "would lose nothing: no writes since the snapshot", 450: "could lose the writes of the last 15s"} {
-		v.Facts.Nodes = []etcdops.NodeFacts{{Endpoint: etcdops.EndpointFacts{Healthy: true, Revision: revision}}}
+		v.Facts.Nodes = []nodeops.NodeFacts{{Endpoint: nodeops.EndpointFacts{Healthy: true, Revision: revision}}}
 		if got := v.ListAttention(200); !slices.Contains(got, "· If all nodes' disks failed now, a restore "+want) {
 			t.Errorf("at revision %d, got %q", revision, got)
 		}

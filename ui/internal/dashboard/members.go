@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/monitor"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -75,7 +76,7 @@ func (v View) listMembers(w int) []string {
 	return lines
 }
 
-func (v View) formatState(n etcdops.NodeFacts) string {
+func (v View) formatState(n nodeops.NodeFacts) string {
 	e := n.Endpoint
 	switch {
 	case len(e.Alarms) > 0:
@@ -88,7 +89,7 @@ func (v View) formatState(n etcdops.NodeFacts) string {
 	return v.T.Status(theme.Fail, theme.Bad, v.P.T("ui.dash.member.no-response"))
 }
 
-func (v View) formatRole(n etcdops.NodeFacts) string {
+func (v View) formatRole(n nodeops.NodeFacts) string {
 	switch e := n.Endpoint; {
 	case !e.Answers || e.LeaderID == "":
 		return ""
@@ -98,7 +99,7 @@ func (v View) formatRole(n etcdops.NodeFacts) string {
 	return v.T.S(theme.Dim, v.P.T("ui.dash.follower"))
 }
 
-func (v View) formatAPI(n etcdops.NodeFacts) string {
+func (v View) formatAPI(n nodeops.NodeFacts) string {
 	switch {
 	case !n.Readyz.Asked:
 		return ""
@@ -123,7 +124,7 @@ func warnIf(condition bool) theme.Token {
 	return theme.Good
 }
 
-func (v View) formatDatabase(n etcdops.NodeFacts, w int) string {
+func (v View) formatDatabase(n nodeops.NodeFacts, w int) string {
 	if !n.Endpoint.Answers {
 		return text.Right(unknown, w)
 	}
@@ -133,25 +134,25 @@ func (v View) formatDatabase(n etcdops.NodeFacts, w int) string {
 	})
 }
 
-func formatDiskPercent(d etcdops.DirFacts) string {
+func formatDiskPercent(d nodeops.DirFacts) string {
 	if d.TotalBytes <= 0 {
 		return unknown
 	}
 	return fmt.Sprintf("%d%%", (d.TotalBytes-d.FreeBytes)*100/d.TotalBytes)
 }
 
-func (v View) formatDisk(n etcdops.NodeFacts, w int) string {
+func (v View) formatDisk(n nodeops.NodeFacts, w int) string {
 	d := n.Data
 	if d.TotalBytes <= 0 {
 		return text.Right(unknown, w)
 	}
 	used := d.TotalBytes - d.FreeBytes
-	token := warnIf(used*100/d.TotalBytes >= etcdops.FullSoonPercent)
+	token := warnIf(used*100/d.TotalBytes >= nodeops.FullSoonPercent)
 	return v.withValue(w, token, formatDiskPercent(d), func(w int) string { return widget.Gauge(v.T, token, used, d.TotalBytes, w) })
 }
 
 // formatFsync draws all members to one scale, so that the slow one stands out.
-func (v View) formatFsync(n etcdops.NodeFacts, w int) string {
+func (v View) formatFsync(n nodeops.NodeFacts, w int) string {
 	top := monitor.SlowFsync.Seconds()
 	for _, other := range v.Facts.Nodes {
 		top = max(top, findPeak(v.Monitor.FsyncLatency(other.Node), w-valueWidth))
@@ -181,7 +182,7 @@ func findPeak(values []float64, n int) float64 {
 
 // formatLag returns how many committed entries the member has yet to apply. Members are polled at slightly different
 // moments, so the difference between two of them would be mostly that.
-func (v View) formatLag(n etcdops.NodeFacts) string {
+func (v View) formatLag(n nodeops.NodeFacts) string {
 	if e := n.Endpoint; e.Answers {
 		return strconv.FormatUint(e.RaftIndex-min(e.Applied, e.RaftIndex), 10)
 	}
@@ -189,15 +190,15 @@ func (v View) formatLag(n etcdops.NodeFacts) string {
 }
 
 // findExpiry returns when the first of a node's certificates expires; zero where none was read.
-func findExpiry(n etcdops.NodeFacts) time.Time {
-	read := slices.DeleteFunc(slices.Clone(n.Certs), func(c etcdops.CertFacts) bool { return c.NotAfter.IsZero() })
+func findExpiry(n nodeops.NodeFacts) time.Time {
+	read := slices.DeleteFunc(slices.Clone(n.Certs), func(c nodeops.CertFacts) bool { return c.NotAfter.IsZero() })
 	if len(read) == 0 {
 		return time.Time{}
 	}
-	return slices.MinFunc(read, func(a, b etcdops.CertFacts) int { return a.NotAfter.Compare(b.NotAfter) }).NotAfter
+	return slices.MinFunc(read, func(a, b nodeops.CertFacts) int { return a.NotAfter.Compare(b.NotAfter) }).NotAfter
 }
 
-func (v View) formatCertificates(n etcdops.NodeFacts) string {
+func (v View) formatCertificates(n nodeops.NodeFacts) string {
 	expiry := findExpiry(n)
 	if expiry.IsZero() {
 		return unknown
@@ -209,7 +210,7 @@ func (v View) formatCertificates(n etcdops.NodeFacts) string {
 	return v.P.Age(left)
 }
 
-func (v View) formatClock(n etcdops.NodeFacts) string {
+func (v View) formatClock(n nodeops.NodeFacts) string {
 	if n.Host.SkewErrorMillis < 0 {
 		return unknown
 	}

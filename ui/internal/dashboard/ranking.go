@@ -7,7 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/theme"
@@ -21,14 +21,14 @@ type Ranking struct {
 
 // RankedRow is a kind, a namespace, a field manager or an object.
 type RankedRow struct {
-	objects.Share
+	kubeobject.Share
 	// Largest are those of the database's largest objects that belong to it.
-	Largest []objects.Weight
+	Largest []kubeobject.Weight
 }
 
 // ListRankings returns the rankings by kind, by namespace, by field manager and by object.
 func ListRankings(u etcdops.UsageFacts) []Ranking {
-	rank := func(title string, shares []objects.Share, name func(objects.Weight) string) Ranking {
+	rank := func(title string, shares []kubeobject.Share, name func(kubeobject.Weight) string) Ranking {
 		rows := make([]RankedRow, len(shares))
 		for i, share := range shares {
 			rows[i].Share = share
@@ -45,12 +45,12 @@ func ListRankings(u etcdops.UsageFacts) []Ranking {
 	for i, object := range u.Largest {
 		// The name comes first, because a narrow panel cuts the end.
 		name := strings.TrimPrefix(object.Namespace+"/"+object.Name, "/") + " " + object.Kind
-		largest.Rows = append(largest.Rows, RankedRow{objects.Share{Name: name, Objects: 1, Bytes: object.Bytes}, u.Largest[i : i+1]})
+		largest.Rows = append(largest.Rows, RankedRow{kubeobject.Share{Name: name, Objects: 1, Bytes: object.Bytes}, u.Largest[i : i+1]})
 	}
 	return []Ranking{
-		rank("ui.space.kinds", u.Kinds, func(o objects.Weight) string { return o.Kind }),
-		rank("ui.space.namespaces", u.Namespaces, func(o objects.Weight) string { return o.Namespace }),
-		rank("ui.space.writers", u.Writers, func(o objects.Weight) string { return o.Writer }),
+		rank("ui.space.kinds", u.Kinds, func(o kubeobject.Weight) string { return o.Kind }),
+		rank("ui.space.namespaces", u.Namespaces, func(o kubeobject.Weight) string { return o.Namespace }),
+		rank("ui.space.writers", u.Writers, func(o kubeobject.Weight) string { return o.Writer }),
 		largest,
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -19,7 +20,7 @@ import (
 type Space struct {
 	Renderer
 	// Largest is the responding member with the largest database; zero where none responds.
-	Largest       etcdops.NodeFacts
+	Largest       nodeops.NodeFacts
 	GrowthPerHour int64
 	GrowthKnown   bool
 

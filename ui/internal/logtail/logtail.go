@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 )
 
@@ -48,8 +48,8 @@ const MaxLines = 8
 // Extract leaves out of a log what only its neighbours explain: stack traces, and
 // what systemd says of the unit, which the card tells in its first line; but of a kill
 // etcd itself says nothing. It is worked out when a log arrives, not when it is drawn.
-func Extract(n etcdops.NodeFacts, collectedAt time.Time) Tail {
-	var kept []etcdops.LogLine
+func Extract(n nodeops.NodeFacts, collectedAt time.Time) Tail {
+	var kept []nodeops.LogLine
 	for _, l := range dropShutdownErrors(n.Journal) {
 		ofUnit := l.Unit == "systemd" || strings.Contains(l.Text, ".service: ")
 		if strings.TrimSpace(l.Text) != "" && !stackTrace(l.Text) && (!ofUnit || strings.Contains(l.Text, sigkill)) {
@@ -69,9 +69,9 @@ func Extract(n etcdops.NodeFacts, collectedAt time.Time) Tail {
 }
 
 // dropShutdownErrors leaves out what etcd logs at the level error while it closes its listeners in a clean stop.
-func dropShutdownErrors(log []etcdops.LogLine) []etcdops.LogLine {
+func dropShutdownErrors(log []nodeops.LogLine) []nodeops.LogLine {
 	stopping := map[int]bool{}
-	var kept []etcdops.LogLine
+	var kept []nodeops.LogLine
 	for _, l := range log {
 		stopping[l.PID] = stopping[l.PID] && !strings.Contains(l.Text, starting) || strings.Contains(l.Text, shuttingDown)
 		if !stopping[l.PID] || !strings.Contains(l.Text, `"level":"error"`) {
@@ -86,7 +86,7 @@ const settledAfter = time.Minute
 
 // dropHistory returns the lines that tell of the present: none from before etcd last began to serve, or from before the
 // process that runs now. The earlier processes of a crash loop do tell of it. now is by the node's clock.
-func dropHistory(log []etcdops.LogLine, u etcdops.ServiceFacts, now time.Time) []etcdops.LogLine {
+func dropHistory(log []nodeops.LogLine, u nodeops.ServiceFacts, now time.Time) []nodeops.LogLine {
 	var started time.Time
 	if age := time.Duration(u.SinceSeconds) * time.Second; u.Up() && !u.FailsAgainAndAgain() && age >= 0 && (u.Restarts == 0 || age >= settledAfter) {
 		started = now.Add(-age - 2*time.Second) // Both the age and a line's time may be cut to whole seconds.
@@ -104,7 +104,7 @@ func dropHistory(log []etcdops.LogLine, u etcdops.ServiceFacts, now time.Time) [
 
 // listErrorsFirst returns the errors and then the other lines above the level info, each once and the newest first. It
 // returns nothing for a log without errors.
-func listErrorsFirst(log []etcdops.LogLine) (lines []Line) {
+func listErrorsFirst(log []nodeops.LogLine) (lines []Line) {
 	for _, bad := range []bool{true, false} {
 		for _, l := range slices.Backward(log) {
 			if len(lines) == MaxLines || IsTrouble(l.Text) != bad || !bad && (len(lines) == 0 || strings.Contains(l.Text, `"level":"info"`)) {
@@ -118,7 +118,7 @@ func listErrorsFirst(log []etcdops.LogLine) (lines []Line) {
 	return lines
 }
 
-func convertLine(l etcdops.LogLine) Line {
+func convertLine(l nodeops.LogLine) Line {
 	stamp := "        "
 	if !l.Time.IsZero() {
 		stamp = l.Time.Format("15:04:05")
@@ -134,7 +134,7 @@ const (
 )
 
 // findLogTimes returns when each process has logged, and when there was trouble, by the operator's clock.
-func findLogTimes(log []etcdops.LogLine, skew time.Duration) (processes []Process, errors []time.Time) {
+func findLogTimes(log []nodeops.LogLine, skew time.Duration) (processes []Process, errors []time.Time) {
 	pid := 0 // of the last of processes
 	for _, l := range log {
 		at := l.Time.Add(-skew)

@@ -6,21 +6,21 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
 // TestCardShowsTheKill: etcd itself wrote nothing about it, and its other words say
 // nothing of the trouble.
 func TestCardShowsTheKill(t *testing.T) {
-	var log []etcdops.LogLine
+	var log []nodeops.LogLine
 	for range 3 {
 		log = append(log,
-			etcdops.LogLine{Unit: "systemd", Text: "Starting etcd.service - etcd..."},
-			etcdops.LogLine{Unit: "etcd", Text: `{"level":"info","msg":"recognized and used environment variable"}`},
-			etcdops.LogLine{Unit: "systemd", Text: "etcd.service: Main process exited, code=killed, status=9/KILL"},
-			etcdops.LogLine{Unit: "systemd", Text: "etcd.service: Failed with result 'signal'."})
+			nodeops.LogLine{Unit: "systemd", Text: "Starting etcd.service - etcd..."},
+			nodeops.LogLine{Unit: "etcd", Text: `{"level":"info","msg":"recognized and used environment variable"}`},
+			nodeops.LogLine{Unit: "systemd", Text: "etcd.service: Main process exited, code=killed, status=9/KILL"},
+			nodeops.LogLine{Unit: "systemd", Text: "etcd.service: Failed with result 'signal'."})
 	}
-	told := Extract(etcdops.NodeFacts{Journal: log}, now)
+	told := Extract(nodeops.NodeFacts{Journal: log}, now)
 	if line, found := told.FindError(); len(told.Lines) != 1 || !found || !strings.Contains(line.Text, "code=killed") {
 		t.Errorf("%+v", told)
 	}
@@ -28,8 +28,8 @@ func TestCardShowsTheKill(t *testing.T) {
 
 var now = time.Date(2026, 11, 3, 2, 0, 0, 0, time.UTC)
 
-func logAt(secondsAgo, pid int, text string) etcdops.LogLine {
-	return etcdops.LogLine{Time: now.Add(-time.Duration(secondsAgo) * time.Second), PID: pid, Unit: "etcd", Text: text}
+func logAt(secondsAgo, pid int, text string) nodeops.LogLine {
+	return nodeops.LogLine{Time: now.Add(-time.Duration(secondsAgo) * time.Second), PID: pid, Unit: "etcd", Text: text}
 }
 
 const (
@@ -39,12 +39,12 @@ const (
 )
 
 func TestErrorsComeFirst(t *testing.T) {
-	log := []etcdops.LogLine{logAt(9, 1, `{"level":"warn","msg":"slow"}`), logAt(8, 1, saysPanic), logAt(7, 2, `{"level":"warn","msg":"later"}`)}
+	log := []nodeops.LogLine{logAt(9, 1, `{"level":"warn","msg":"slow"}`), logAt(8, 1, saysPanic), logAt(7, 2, `{"level":"warn","msg":"later"}`)}
 	for range MaxLines {
 		log = append(log, logAt(6, 2, saysRunning))
 	}
 	var got []string
-	for _, line := range Extract(etcdops.NodeFacts{Journal: log}, now).Lines {
+	for _, line := range Extract(nodeops.NodeFacts{Journal: log}, now).Lines {
 		got = append(got, line.Text)
 	}
 	if want := []string{saysPanic, "warn: later", "warn: slow"}; !slices.Equal(got, want) {
@@ -54,18 +54,18 @@ func TestErrorsComeFirst(t *testing.T) {
 
 func TestAnErrorOfAnEarlierProcessIsCurrentOnlyInACrashLoop(t *testing.T) {
 	for name, c := range map[string]struct {
-		service etcdops.ServiceFacts
+		service nodeops.ServiceFacts
 		later   string
 		current bool
 	}{
-		"started again":           {etcdops.ServiceFacts{State: etcdops.ServiceRunning, SinceSeconds: 20}, saysRunning, false},
-		"waiting for a quorum":    {etcdops.ServiceFacts{State: etcdops.ServiceStarting, SinceSeconds: 20}, saysRunning, false},
-		"served, then stopped":    {etcdops.ServiceFacts{State: etcdops.ServiceStopped, SinceSeconds: 5}, saysServing, false},
-		"between two starts":      {etcdops.ServiceFacts{State: etcdops.ServiceRetrying, Restarts: 3}, saysRunning, true},
-		"in a turn of its loop":   {etcdops.ServiceFacts{State: etcdops.ServiceRunning, Restarts: 3, SinceSeconds: 20}, saysRunning, true},
-		"running, of unknown age": {etcdops.ServiceFacts{State: etcdops.ServiceRunning, SinceSeconds: -1}, saysRunning, true},
+		"started again":           {nodeops.ServiceFacts{State: nodeops.ServiceRunning, SinceSeconds: 20}, saysRunning, false},
+		"waiting for a quorum":    {nodeops.ServiceFacts{State: nodeops.ServiceStarting, SinceSeconds: 20}, saysRunning, false},
+		"served, then stopped":    {nodeops.ServiceFacts{State: nodeops.ServiceStopped, SinceSeconds: 5}, saysServing, false},
+		"between two starts":      {nodeops.ServiceFacts{State: nodeops.ServiceRetrying, Restarts: 3}, saysRunning, true},
+		"in a turn of its loop":   {nodeops.ServiceFacts{State: nodeops.ServiceRunning, Restarts: 3, SinceSeconds: 20}, saysRunning, true},
+		"running, of unknown age": {nodeops.ServiceFacts{State: nodeops.ServiceRunning, SinceSeconds: -1}, saysRunning, true},
 	} {
-		told := Extract(etcdops.NodeFacts{Service: c.service, Journal: []etcdops.LogLine{logAt(40, 1, saysPanic), logAt(19, 2, c.later)}}, now)
+		told := Extract(nodeops.NodeFacts{Service: c.service, Journal: []nodeops.LogLine{logAt(40, 1, saysPanic), logAt(19, 2, c.later)}}, now)
 		if _, found := told.FindError(); found != c.current || len(told.Errors) != 1 {
 			t.Errorf("%s: %+v", name, told)
 		}
@@ -73,16 +73,16 @@ func TestAnErrorOfAnEarlierProcessIsCurrentOnlyInACrashLoop(t *testing.T) {
 }
 
 func TestAProcessHasServedOnlyIfItSaidSo(t *testing.T) {
-	log := []etcdops.LogLine{logAt(9, 1, saysPanic), logAt(8, 2, saysRunning), logAt(7, 3, saysRunning), logAt(6, 3, saysServing)}
-	if p := Extract(etcdops.NodeFacts{Journal: log}, now).Processes; len(p) != 3 || !p[0].Served || p[1].Served || !p[2].Served {
+	log := []nodeops.LogLine{logAt(9, 1, saysPanic), logAt(8, 2, saysRunning), logAt(7, 3, saysRunning), logAt(6, 3, saysServing)}
+	if p := Extract(nodeops.NodeFacts{Journal: log}, now).Processes; len(p) != 3 || !p[0].Served || p[1].Served || !p[2].Served {
 		t.Errorf("%+v", p)
 	}
 }
 
 func TestACleanStopHasNoError(t *testing.T) {
 	const closed = `{"level":"error","msg":"setting up serving from embedded etcd failed."}`
-	log := []etcdops.LogLine{logAt(9, 1, `{"level":"info","msg":"received signal; shutting down"}`), logAt(8, 1, closed), logAt(7, 2, closed)}
-	if told := Extract(etcdops.NodeFacts{Journal: log}, now); !slices.Equal(told.Errors, []time.Time{log[2].Time}) {
+	log := []nodeops.LogLine{logAt(9, 1, `{"level":"info","msg":"received signal; shutting down"}`), logAt(8, 1, closed), logAt(7, 2, closed)}
+	if told := Extract(nodeops.NodeFacts{Journal: log}, now); !slices.Equal(told.Errors, []time.Time{log[2].Time}) {
 		t.Errorf("%+v", told)
 	}
 }

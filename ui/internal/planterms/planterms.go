@@ -5,6 +5,7 @@ package planterms
 import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/theme"
@@ -16,7 +17,7 @@ type View struct {
 	widget.Painter
 	Plan engine.Plan
 	// Source is the snapshot that the plan restores. It has no Path if there is none.
-	Source etcdops.Snapshot
+	Source nodeops.Snapshot
 }
 
 const (
@@ -55,11 +56,11 @@ func (v View) describeSource() string {
 	separator := v.T.S(theme.Dim, " · ")
 	checksum := v.T.Status(theme.Unknown, theme.Warn, v.P.T("ui.plan.source.unknown"))
 	switch v.Source.Hash {
-	case etcdops.HashOK:
+	case nodeops.HashOK:
 		checksum = v.T.Status(theme.Done, theme.Good, v.P.T("ui.plan.source.verified"))
-	case etcdops.HashBad:
+	case nodeops.HashBad:
 		checksum = v.T.Status(theme.Fail, theme.Bad, v.P.T("ui.plan.source.bad"))
-	case etcdops.HashMissing:
+	case nodeops.HashMissing:
 		checksum = v.T.Status(theme.Caution, theme.Warn, v.P.T("ui.plan.source.missing"))
 	}
 	if v.Source.Revision == 0 {

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
 	"github.com/novatui/novatui/etcdops/monitor"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/internal/widget"
@@ -109,7 +109,7 @@ func (r *screen) renderMembers(w int) []string {
 	probe.Verdict.Members = slices.Clone(probe.Verdict.Members)
 	for i, m := range probe.Verdict.Members {
 		if slices.ContainsFunc(r.seen.Warnings, func(w runbook.Warning) bool { return w.Kind == runbook.SecondCluster && w.Node == m.Node }) {
-			probe.Verdict.Members[i].State = etcdops.StateWrongCluster
+			probe.Verdict.Members[i].State = nodeops.StateWrongCluster
 		}
 	}
 	return r.s.RenderMembers(probe, w)

@@ -11,7 +11,7 @@ import (
 
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/ui/keys"
 )
 
@@ -19,7 +19,7 @@ import (
 type preview struct {
 	// serial counts the selections, so that the timer of an earlier one is ignored.
 	serial int
-	id     objects.Object // zero on a group
+	id     kubeobject.Object // zero on a group
 	added  bool
 
 	manifest snapshotview.Manifest
@@ -66,11 +66,11 @@ func (p *screen) loadChanges(f snapshotview.File, taken time.Time) tea.Cmd {
 func (p *screen) closeChanges() {
 	p.closeHistory()
 	p.changes, p.focus = nil, listPane
-	p.resetPreview(objects.Object{})
+	p.resetPreview(kubeobject.Object{})
 }
 
 // resetPreview forgets the object that was read, and with it any revealed values.
-func (p *screen) resetPreview(id objects.Object) {
+func (p *screen) resetPreview(id kubeobject.Object) {
 	p.readJob.stop()
 	p.readJob, p.preview = nil, preview{serial: p.preview.serial + 1, id: id}
 }
@@ -79,7 +79,7 @@ func (p *screen) resetPreview(id objects.Object) {
 func (p *screen) schedulePreview() tea.Cmd {
 	row, ok := p.changes.findSelected()
 	if !ok || row.rowType != objectRow {
-		p.resetPreview(objects.Object{})
+		p.resetPreview(kubeobject.Object{})
 		return nil
 	}
 	change := row.changes[0]
@@ -153,7 +153,7 @@ func (p *screen) listChangeKeys() keys.Map {
 		bindings = append(bindings, keys.Binding{Action: keys.Enter, Help: "ui.key.expand", Foot: true})
 	}
 	bindings = append(bindings, keys.Binding{Action: keys.Back, Help: "ui.key.back", Foot: true})
-	if p.preview.id != (objects.Object{}) {
+	if p.preview.id != (kubeobject.Object{}) {
 		bindings = append(bindings, keys.Binding{Action: keys.Who, Help: "ui.snapshots.key.who", Foot: true})
 	}
 	return append(bindings, keys.Map{
@@ -198,7 +198,7 @@ func (p *screen) pressOnChanges(a keys.Action) tea.Cmd {
 
 func (p *screen) findNextPane() pane {
 	switch {
-	case p.focus == yamlPane || p.preview.id == objects.Object{}:
+	case p.focus == yamlPane || p.preview.id == kubeobject.Object{}:
 		return changesPane
 	case p.focus == changesPane && p.changes.history != nil:
 		return versionsPane
@@ -275,7 +275,7 @@ func (p *screen) writeObjects() tea.Cmd {
 }
 
 // formatGetCommand returns the command that prints an object. until is zero for the snapshot's own revision.
-func (p *screen) formatGetCommand(f snapshotview.File, id objects.Object, until int64) string {
+func (p *screen) formatGetCommand(f snapshotview.File, id kubeobject.Object, until int64) string {
 	args := []string{"snapshot", "get", f.Name(), strings.ToLower(id.Kind), strings.TrimPrefix(id.Namespace+"/"+id.Name, "/")}
 	if until > 0 {
 		args = append(args, "--until", strconv.FormatInt(until, 10))
@@ -316,5 +316,5 @@ func (p *screen) Paste(s string) {
 	}
 	p.changes.filter.Insert(s)
 	p.changes.applyFilter()
-	p.resetPreview(objects.Object{})
+	p.resetPreview(kubeobject.Object{})
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/theme"
 )
@@ -39,7 +39,7 @@ func (p *screen) offerHistory() keys.Map {
 }
 
 // loadHistory shows what the WALs have after a snapshot, with an object selected unless that is zero.
-func (p *screen) loadHistory(f snapshotview.File, taken time.Time, selected objects.Object) tea.Cmd {
+func (p *screen) loadHistory(f snapshotview.File, taken time.Time, selected kubeobject.Object) tea.Cmd {
 	return p.startReplay(func(ctx context.Context, progress snapshotview.Progress) apply {
 		history, err := p.historian.ReadHistory(ctx, f, progress)
 		return func() tea.Cmd {
@@ -52,7 +52,7 @@ func (p *screen) loadHistory(f snapshotview.File, taken time.Time, selected obje
 			tree := newChangeTree(history.Changes)
 			tree.file, tree.taken, tree.comparedAt, tree.history, tree.parent = f, taken, p.s.Now(), &history, p.changes
 			p.changes, p.focus = tree, changesPane
-			p.resetPreview(objects.Object{})
+			p.resetPreview(kubeobject.Object{})
 			if tree.selectObject(selected) {
 				p.focus = versionsPane
 			}
@@ -66,7 +66,7 @@ func (p *screen) closeHistory() {
 	if p.changes == nil || p.changes.history == nil {
 		return
 	}
-	p.resetPreview(objects.Object{})
+	p.resetPreview(kubeobject.Object{})
 	p.changes.history.Values.Close()
 	if p.changes, p.focus = p.changes.parent, changesPane; p.changes == nil {
 		p.focus = listPane

@@ -12,7 +12,8 @@ import (
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/ui/internal/launch"
 	"github.com/novatui/novatui/ui/internal/rowquery"
@@ -105,7 +106,7 @@ func (p *screen) pressOnList(a keys.Action) tea.Cmd {
 	case a == keys.Enter:
 		return p.loadChanges(p.chooseFile(snap), snap.Copy.Moment())
 	case a == keys.Versions:
-		return p.loadHistory(p.chooseFile(snap), snap.Copy.Moment(), objects.Object{})
+		return p.loadHistory(p.chooseFile(snap), snap.Copy.Moment(), kubeobject.Object{})
 	case a == keys.Verify:
 		return p.verifySnapshot(snap)
 	case a == keys.Rehearse && p.chooseFile(snap).Node != "":
@@ -198,7 +199,7 @@ func (p *screen) verifySnapshot(snap snapshotview.Snapshot) tea.Cmd {
 
 // planRestore opens the review of a restore.
 func (p *screen) planRestore(f snapshotview.File) tea.Cmd {
-	request := backend.PlanRequest{Procedure: etcdops.ProcedureRestore, Snapshot: f.Path, SnapshotNode: cmp.Or(f.Node, etcdops.LocalNode)}
+	request := backend.PlanRequest{Procedure: nodeops.ProcedureRestore, Snapshot: f.Path, SnapshotNode: cmp.Or(f.Node, etcdops.LocalNode)}
 	return p.startJob(msg.M("ui.snapshots.busy.plan"), func(ctx context.Context) apply {
 		plan, err := p.s.Back.Plan(ctx, request)
 		return func() tea.Cmd {

@@ -10,10 +10,10 @@ import (
 
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/etcdops/monitor"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -278,7 +278,7 @@ func (p *screen) describeSelected() []block {
 	if c.Error != "" {
 		add(theme.Bad, msg.Raw(c.Error))
 	}
-	add(theme.Warn, etcdops.SnapshotDoubt(c.Doubt).Message())
+	add(theme.Warn, nodeops.SnapshotDoubt(c.Doubt).Message())
 	for _, f := range snap.Files {
 		if v, checked := p.verified[f]; checked && !v.Valid {
 			blocks = append(blocks, describeVerification(v)...)
@@ -287,7 +287,7 @@ func (p *screen) describeSelected() []block {
 		}
 	}
 	if c.Condition == etcddb.Whole {
-		add(theme.Plain, msg.M("ui.snapshots.content", "revision", c.Revision, "keys", c.Keys, "size", etcdops.SizeText(c.SizeBytes),
+		add(theme.Plain, msg.M("ui.snapshots.content", "revision", c.Revision, "keys", c.Keys, "size", nodeops.SizeText(c.SizeBytes),
 			"dated", !c.Kubernetes.AsOf.IsZero(), "idle", c.HasOldLeases(), "time", c.Moment().In(p.s.Now().Location()).Format(time.DateTime+" MST")))
 	}
 	for _, k := range c.Sealed {

@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
@@ -43,9 +44,9 @@ type picker struct {
 
 // NewPicker returns the screen. The session's backend must be a snapshotview.Files.
 func NewPicker(s *screens.Session, rebuild bool) screens.Screen {
-	p := &picker{s: s, files: feature.Resolve(s.Back).Files, request: backend.PlanRequest{Procedure: etcdops.ProcedureRestore}}
+	p := &picker{s: s, files: feature.Resolve(s.Back).Files, request: backend.PlanRequest{Procedure: nodeops.ProcedureRestore}}
 	if rebuild {
-		p.request.Procedure = etcdops.ProcedureRebuild
+		p.request.Procedure = nodeops.ProcedureRebuild
 	}
 	if at := slices.IndexFunc(s.Assessed, func(a backend.Assessed) bool { return a.Procedure == p.request.Procedure }); at >= 0 {
 		p.request.Gone = s.Assessed[at].Gone
@@ -75,7 +76,7 @@ func (p *picker) TypingKeys() keys.Map      { return p.Keys() }
 func (p *picker) split() (dir, name string) { return filepath.Split(p.path.Value()) }
 
 func (p *picker) About() msg.Msg {
-	if p.request.Procedure == etcdops.ProcedureRebuild {
+	if p.request.Procedure == nodeops.ProcedureRebuild {
 		return msg.M("ui.picker.title.rebuild")
 	}
 	return msg.M("ui.picker.title")

@@ -7,7 +7,7 @@ import (
 
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/overlay"
@@ -116,7 +116,7 @@ func (p *screen) describeChanges() []block {
 	tree := p.changes
 	blocks := []block{{token: theme.Strong, text: msg.Raw(tree.file.Name())}}
 	commands := []string{p.formatTreeCommand()}
-	if id := p.preview.id; id != (objects.Object{}) {
+	if id := p.preview.id; id != (kubeobject.Object{}) {
 		blocks = append(blocks, block{text: msg.Raw(id.String())})
 		commands = append(commands, p.formatGetCommand(tree.file, id, p.findVersion().Until))
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/app/backend/snapshotview"
-	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/monitor"
 	"github.com/novatui/novatui/ui/overlay"
 )
@@ -26,7 +26,7 @@ type changeTree struct {
 	// toggled are the groups that the operator has folded or unfolded.
 	toggled map[group]bool
 	// marked are the objects to write.
-	marked map[objects.Object]bool
+	marked map[kubeobject.Object]bool
 	// exports is the result of the last write.
 	exports []snapshotview.Export
 
@@ -62,7 +62,7 @@ const foldAbove = 8
 const namespaceKind = "Namespace"
 
 // findNamespace returns the namespace under which an object is shown. A Namespace is shown with its contents.
-func findNamespace(id objects.Object) string {
+func findNamespace(id kubeobject.Object) string {
 	if id.Kind == namespaceKind {
 		return id.Name
 	}
@@ -82,7 +82,7 @@ func newChangeTree(changes snapshotview.Changes) *changeTree {
 		return cmp.Or(cmp.Compare(worst[x], worst[y]), cmp.Compare(x, y), cmp.Compare(a.Object.Kind, b.Object.Kind),
 			cmp.Compare(a.Type, b.Type), cmp.Compare(a.Object.Name, b.Object.Name))
 	})
-	t := &changeTree{Changes: changes, toggled: map[group]bool{}, marked: map[objects.Object]bool{}}
+	t := &changeTree{Changes: changes, toggled: map[group]bool{}, marked: map[kubeobject.Object]bool{}}
 	t.buildRows()
 	return t
 }
@@ -99,7 +99,7 @@ func matchesFilter(c snapshotview.Change, words []string) bool {
 }
 
 // splitBy returns the runs of changes that have the same key.
-func splitBy(changes []snapshotview.Change, key func(objects.Object) string) [][]snapshotview.Change {
+func splitBy(changes []snapshotview.Change, key func(kubeobject.Object) string) [][]snapshotview.Change {
 	var runs [][]snapshotview.Change
 	start := 0
 	for i := range changes {
@@ -121,7 +121,7 @@ func (t *changeTree) buildRows() {
 		if t.rows = append(t.rows, treeRow{namespaceRow, g, inNamespace, folded}); folded {
 			continue
 		}
-		for _, ofKind := range splitBy(inNamespace, func(id objects.Object) string { return id.Kind }) {
+		for _, ofKind := range splitBy(inNamespace, func(id kubeobject.Object) string { return id.Kind }) {
 			g.kind = ofKind[0].Object.Kind
 			missed := ofKind[0].Type == snapshotview.Deleted && !monitor.IsRoutine(ofKind[0].Object)
 			folded := t.toggled[g] != (len(ofKind) > foldAbove && !missed && len(words) == 0)
@@ -142,7 +142,7 @@ func (t *changeTree) applyFilter() {
 }
 
 // selectObject moves the cursor to an object, and unfolds its groups. It reports whether the tree has the object.
-func (t *changeTree) selectObject(id objects.Object) bool {
+func (t *changeTree) selectObject(id kubeobject.Object) bool {
 	find := func(want rowType) int {
 		return slices.IndexFunc(t.rows, func(r treeRow) bool {
 			return r.rowType == want && slices.ContainsFunc(r.changes, func(c snapshotview.Change) bool { return c.Object == id })
@@ -170,8 +170,8 @@ func (t *changeTree) findSelected() (treeRow, bool) {
 }
 
 // listObjects returns what marking a row means: the objects below it that pass the filter. Added objects are not in the snapshot.
-func (r treeRow) listObjects() []objects.Object {
-	var ids []objects.Object
+func (r treeRow) listObjects() []kubeobject.Object {
+	var ids []kubeobject.Object
 	for _, c := range r.changes {
 		if c.Type != snapshotview.Added {
 			ids = append(ids, c.Object)
@@ -214,11 +214,11 @@ func (t *changeTree) toggleMark(r treeRow) {
 }
 
 // countFiles returns how many files some objects are written to.
-func countFiles(ids []objects.Object) int {
-	files := map[objects.Object]bool{}
+func countFiles(ids []kubeobject.Object) int {
+	files := map[kubeobject.Object]bool{}
 	for _, id := range ids {
 		if namespace := findNamespace(id); namespace != "" {
-			id = objects.Object{Kind: namespaceKind, Name: namespace}
+			id = kubeobject.Object{Kind: namespaceKind, Name: namespace}
 		}
 		files[id] = true
 	}
@@ -226,9 +226,9 @@ func countFiles(ids []objects.Object) int {
 }
 
 // listWanted returns the marked objects, or without marks those of the selected row.
-func (t *changeTree) listWanted() []objects.Object {
+func (t *changeTree) listWanted() []kubeobject.Object {
 	if row, ok := t.findSelected(); ok && len(t.marked) == 0 {
 		return row.listObjects()
 	}
-	return slices.SortedFunc(maps.Keys(t.marked), func(a, b objects.Object) int { return cmp.Compare(a.String(), b.String()) })
+	return slices.SortedFunc(maps.Keys(t.marked), func(a, b kubeobject.Object) int { return cmp.Compare(a.String(), b.String()) })
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/widget"
@@ -208,11 +209,11 @@ func (p *screen) renderYAML(w, h int) []string {
 	panel := widget.Panel{Title: text.Clean(v.id.String()), Focused: p.focus == yamlPane}
 	version := p.findVersion()
 	switch {
-	case v.id == objects.Object{} && p.changes.history != nil:
+	case v.id == kubeobject.Object{} && p.changes.history != nil:
 		panel.Title, panel.Lines = "YAML", renderBlocks(p.s.Kit, []block{{token: theme.Dim, text: msg.M("ui.snapshots.history.none")}}, inner)
 	case version.Event == snapshotview.EventDeleted:
 		panel.Lines = renderBlocks(p.s.Kit, []block{{token: theme.Dim, text: msg.M("ui.snapshots.history.deleted")}}, inner)
-	case v.id == objects.Object{}:
+	case v.id == kubeobject.Object{}:
 		panel.Title, panel.Lines = "YAML", renderBlocks(p.s.Kit, []block{{token: theme.Dim, text: msg.M("ui.snapshots.yaml.none")}}, inner)
 	case v.added:
 		panel.Lines = renderBlocks(p.s.Kit, []block{{token: theme.Dim, text: msg.M("ui.snapshots.yaml.added")}}, inner)

@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
 )
@@ -44,7 +45,7 @@ func Possible(s drills.Scenario) bool {
 type Machines interface {
 	Conn(ctx context.Context, node string) (remote.Conn, error)
 	// OnNode sends a request to the agent on a node. No fault needs it.
-	OnNode(ctx context.Context, h etcdops.Host, do etcdops.OnNode) ([]byte, error)
+	OnNode(ctx context.Context, h nodeops.Host, do nodeops.OnNode) ([]byte, error)
 }
 
 // lab is how many members a scenario is made for.
@@ -53,7 +54,7 @@ const lab = 3
 // Hit is a fault with the machines that it strikes.
 type Hit struct {
 	damage string
-	hosts  []etcdops.Host
+	hosts  []nodeops.Host
 }
 
 // Aim finds the machines of a cluster that the faults of a scenario strike. Those of the lab that it is made for are
@@ -74,7 +75,7 @@ func Aim(s drills.Scenario, f etcdops.Facts, usual func(fault string) []string) 
 			if err != nil || i < 1 || i > lab {
 				return nil, fmt.Errorf("drill %s targets %q, but a lab has only master-1 to master-%d", s.Name, name, lab)
 			}
-			hit.hosts = append(hit.hosts, etcdops.Host{Config: f.Config, Facts: f.Nodes[i-1]})
+			hit.hosts = append(hit.hosts, nodeops.Host{Config: f.Config, Facts: f.Nodes[i-1]})
 		}
 		pods := f.Platform().Traits().Pods
 		switch {
@@ -100,34 +101,34 @@ func Strike(ctx context.Context, on Machines, hits []Hit, tag string) error {
 
 func (hit Hit) strike(ctx context.Context, on Machines, tag string) error {
 	files := hit.damage != Stop && hit.damage != Hang // which etcd must not have open
-	each := func(do func(etcdops.Host) error) error {
-		return errors.Join(remote.Each(hit.hosts, func(_ int, h etcdops.Host) error { return do(h) })...)
+	each := func(do func(nodeops.Host) error) error {
+		return errors.Join(remote.Each(hit.hosts, func(_ int, h nodeops.Host) error { return do(h) })...)
 	}
 	if files {
-		if err := each(func(h etcdops.Host) error { return run(ctx, on, h, h.Service().HoldDown()) }); err != nil {
+		if err := each(func(h nodeops.Host) error { return run(ctx, on, h, h.Service().HoldDown()) }); err != nil {
 			return err
 		}
 	}
-	err := each(func(h etcdops.Host) error { return run(ctx, on, h, []remote.Command{hit.buildCommand(h, tag)}) })
+	err := each(func(h nodeops.Host) error { return run(ctx, on, h, []remote.Command{hit.buildCommand(h, tag)}) })
 	if files { // also where it could not be broken
-		err = errors.Join(err, each(func(h etcdops.Host) error { return run(ctx, on, h, h.Service().LetGoAndStart()) }))
+		err = errors.Join(err, each(func(h nodeops.Host) error { return run(ctx, on, h, h.Service().LetGoAndStart()) }))
 	}
 	return err
 }
 
 // buildCommand returns a script, so that the agent, which also runs on production nodes, has no code that corrupts data.
-func (hit Hit) buildCommand(h etcdops.Host, tag string) remote.Command {
+func (hit Hit) buildCommand(h nodeops.Host, tag string) remote.Command {
 	args := []string{
 		hit.damage, h.Path(etcdops.DrillMark), tag, h.Unit(), strconv.Itoa(h.Facts.Service.MainPID),
 		h.Facts.Data.Actual() + "/member/snap/db", h.WALFolder(),
 	}
 	for _, d := range h.StateDirs() {
-		args = append(args, d.Actual(), etcdops.AsidePath(d, tag))
+		args = append(args, d.Actual(), nodeops.AsidePath(d, tag))
 	}
 	return script.Command("inject-fault.sh", remote.Change, time.Minute, msg.M("command.inject-fault"), args...)
 }
 
-func run(ctx context.Context, on Machines, h etcdops.Host, commands []remote.Command) error {
+func run(ctx context.Context, on Machines, h nodeops.Host, commands []remote.Command) error {
 	conn, err := on.Conn(ctx, h.Facts.Node)
 	if err != nil {
 		return fmt.Errorf("connecting to %s: %w", h.Facts.Node, err)
