@@ -10,10 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/app/practice/classroom"
 	"github.com/novatui/novatui/app/practice/drill"
 	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/ui"
 )
 
 // mostTrainees is how many a session has.
@@ -84,7 +86,8 @@ func (o *hostOptions) run(ctx context.Context, args []string) error {
 		SSHD: sshd, Host: host, Port: port, Address: o.address, JSON: o.term.wantsJSON(),
 		Lang: o.term.lang, Locale: cmp.Or(o.term.env.get("LC_ALL"), o.term.env.get("LC_MESSAGES"), o.term.env.get("LANG")),
 	}
-	return classroom.Host(ctx, o.term.console(), screen.screen(), class)
+	show := func(ctx context.Context, c backend.Class) error { return ui.Host(ctx, c, screen.screen()) }
+	return classroom.Host(ctx, o.term.console(), show, class)
 }
 
 // checkHost reads the command line.

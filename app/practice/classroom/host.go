@@ -22,7 +22,6 @@ import (
 	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/app/practice/lab/etcdnode"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/ui"
 )
 
 // Options describe one class.
@@ -39,9 +38,12 @@ type Options struct {
 	JSON                bool   // for the results
 }
 
+// Screen shows the class to its trainer, and returns when they leave.
+type Screen func(context.Context, backend.Class) error
+
 // Host gives each trainee a lab with the same drill, and shows the trainer their progress until he leaves the screen.
 // Then it ends all that it started, and prints the results.
-func Host(ctx context.Context, console output.Console, screen ui.Options, opts Options) error {
+func Host(ctx context.Context, console output.Console, show Screen, opts Options) error {
 	server := &sshServer{program: opts.SSHD, ready: make(chan struct{})}
 	began := time.Now()
 	dir := filepath.Join(opts.StateDir, "host", began.Format("20060102-150405"))
@@ -63,7 +65,7 @@ func Host(ctx context.Context, console output.Console, screen ui.Options, opts O
 		return err
 	}
 	c.printInvitations()
-	err = c.serve(ctx, server, screen)
+	err = c.serve(ctx, server, show)
 	select {
 	case <-server.ready:
 		return errors.Join(err, c.writeResults(dir, began, opts.JSON))
@@ -171,7 +173,7 @@ func (c *class) printInvitations() {
 }
 
 // serve lets the trainees in, and shows the trainer's table until he leaves it. Then nothing is left running.
-func (c *class) serve(ctx context.Context, server *sshServer, screen ui.Options) error {
+func (c *class) serve(ctx context.Context, server *sshServer, show Screen) error {
 	serving, endServing := context.WithCancel(context.WithoutCancel(ctx))
 	showing, endShowing := context.WithCancel(ctx)
 	defer endShowing()
@@ -187,7 +189,7 @@ func (c *class) serve(ctx context.Context, server *sshServer, screen ui.Options)
 			case <-showing.Done():
 				return nil
 			}
-			err := ui.Host(showing, c, screen)
+			err := show(showing, c)
 			if showing.Err() != nil {
 				err = nil // a signal, or the server, which tells of itself
 			}
