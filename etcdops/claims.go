@@ -168,10 +168,3 @@ func (n KubernetesNode) LayerLabel(l Layer) msg.Msg {
 	}
 	return msg.M("plane.claim." + string(n.Layers[l]))
 }
-
-// FixCommand is one shell line that can be pasted as it is.
-type FixCommand struct {
-	// Node is where root runs it; empty means the operator's machine.
-	Node string `json:"node,omitempty"`
-	Line string `json:"command"`
-}

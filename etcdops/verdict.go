@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/controlplane/action"
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
@@ -33,88 +32,6 @@ type Quorum struct {
 
 // Spare is how many more voters may fail until nothing can be written any more.
 func (q Quorum) Spare() int { return max(0, q.Healthy-q.Needed) }
-
-// Confidence is how sure a cause is.
-type Confidence string
-
-// The three degrees of confidence.
-const (
-	Certain  Confidence = "certain"
-	Likely   Confidence = "likely"
-	Possible Confidence = "possible"
-)
-
-// Weight orders the degrees: 3 is certain, 2 likely, 1 possible and no more than a
-// suspicion, 0 none of them.
-func (c Confidence) Weight() int {
-	switch c {
-	case Certain:
-		return 3
-	case Likely:
-		return 2
-	case Possible:
-		return 1
-	}
-	return 0
-}
-
-// Evidence is what a claim rests on: one line of a source.
-type Evidence struct {
-	Source string `json:"source"` // log, peers, etcdctl, unit; facts: env, disk, certs, ports, status
-	Node   string `json:"node,omitempty"`
-	Line   int    `json:"line,omitempty"` // within the source, from 1
-	Text   string `json:"text"`           // already cleaned
-	// Words is Text as a message, where it is novatui's own sentence and no quotation. It is not stored.
-	Words *msg.Msg `json:"-"`
-}
-
-// Describe returns the text for a reader of any language.
-func (e Evidence) Describe() msg.Msg {
-	if e.Words != nil {
-		return *e.Words
-	}
-	return msg.Raw(e.Text)
-}
-
-// Cause is one thing that is wrong, with the ids of the cases' list
-// (db-corrupt, cert-expired, …, unknown).
-type Cause struct {
-	ID         string     `json:"id"`
-	Node       string     `json:"node"` // empty: the cluster as a whole
-	Confidence Confidence `json:"confidence"`
-	Evidence   []Evidence `json:"evidence"`
-	Why        msg.Msg    `json:"why"`
-	Do         []msg.Msg  `json:"do"`
-	DoNot      []msg.Msg  `json:"do_not"`
-	// Commands fix the cause, in this order.
-	Commands []FixCommand `json:"commands,omitempty"`
-	// Actions are what the procedure fix-cause does about it. A cause with commands and without actions is fixed by hand.
-	Actions []action.Action `json:"actions,omitempty"`
-	// Title is the cause in two or three words ("broken database file").
-	Title msg.Msg `json:"title"`
-	// Data says that the cause is broken, lost or foreign data of this member:
-	// what alone justifies destroying it.
-	Data bool `json:"data"`
-	// Outside says that the cause lies outside the data (certificates, disk,
-	// permission, port, …): rejoin and restore would not help.
-	Outside bool `json:"outside"`
-	// Symptom says that this is what fails, and not why.
-	Symptom bool `json:"symptom,omitempty"`
-	// ExplainedBy is the cause from which this one follows; zero for a root.
-	ExplainedBy CauseRef `json:"explained_by,omitzero"`
-}
-
-// CauseRef names a cause of the same verdict. Where several have that ID and node, it means the first.
-type CauseRef struct {
-	ID   string `json:"id"`
-	Node string `json:"node"`
-}
-
-// Ref returns the name by which other causes refer to c.
-func (c Cause) Ref() CauseRef { return CauseRef{ID: c.ID, Node: c.Node} }
-
-// IsRoot reports whether no other cause explains c.
-func (c Cause) IsRoot() bool { return c.ExplainedBy == CauseRef{} }
 
 // MemberVerdict is one member, judged.
 type MemberVerdict struct {

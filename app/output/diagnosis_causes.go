@@ -121,7 +121,7 @@ func writeCauseEvidence(b *strings.Builder, e etcdops.Evidence, subject, indent 
 
 // formatEvidence returns a line of evidence behind its source. The line of another node's log names that node.
 func formatEvidence(e etcdops.Evidence, subject string, pr *msg.Printer) string {
-	source := e.Source
+	source := string(e.Source)
 	if e.Line > 0 {
 		source += ":" + strconv.Itoa(e.Line)
 	}

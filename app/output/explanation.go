@@ -27,7 +27,7 @@ type Explanation struct {
 	Platform string            `json:"platform"`
 	Speakers []explain.Speaker `json:"speakers"`
 
-	Unexplained []explain.Evidence `json:"unexplained,omitempty"`
+	Unexplained []etcdops.Evidence `json:"unexplained,omitempty"`
 	Earlier     []earlierJSON      `json:"earlier,omitempty"`
 }
 
@@ -39,7 +39,7 @@ type earlierJSON struct {
 type episodeJSON struct {
 	Seconds     float64          `json:"duration_seconds,omitempty"`
 	Occurrences int              `json:"occurrences,omitempty"`
-	End         explain.Evidence `json:"ended_by,omitzero"`
+	End         etcdops.Evidence `json:"ended_by,omitzero"`
 }
 
 func encodeEpisode(e explain.Episode) episodeJSON {
@@ -50,7 +50,7 @@ type explainCauseJSON struct {
 	ID         string             `json:"id"`
 	Title      string             `json:"title"`
 	Confidence string             `json:"confidence"`
-	Evidence   []explain.Evidence `json:"evidence"`
+	Evidence   []etcdops.Evidence `json:"evidence"`
 	Why        string             `json:"why"`
 	Do         []string           `json:"do"`
 	DoNot      []string           `json:"do_not"`
@@ -77,9 +77,9 @@ func NewExplanation(x explain.Answer, pr *msg.Printer) Explanation {
 	return j
 }
 
-func encodeExplainedCause(c explain.Cause, pr *msg.Printer) explainCauseJSON {
+func encodeExplainedCause(c etcdops.Cause, pr *msg.Printer) explainCauseJSON {
 	return explainCauseJSON{
-		ID: c.ID, Title: pr.S(c.Title), Confidence: string(c.Confidence), Evidence: append([]explain.Evidence{}, c.Evidence...),
+		ID: c.ID, Title: pr.S(c.Title), Confidence: string(c.Confidence), Evidence: append([]etcdops.Evidence{}, c.Evidence...),
 		Why: pr.S(c.Why), Do: translateAll(pr, c.Do), DoNot: translateAll(pr, c.DoNot),
 		Symptom: c.Symptom, ExplainedBy: c.ExplainedBy, Commands: c.Commands, CommandsOn: pr.S(c.CommandsOn),
 	}
@@ -114,7 +114,7 @@ func WriteExplanation(w io.Writer, x explain.Answer, pr *msg.Printer) error {
 }
 
 // formatExplainedCause returns a root with its evidence, and the chain of what follows from it.
-func formatExplainedCause(x explain.Answer, c explain.Cause, pr *msg.Printer) string {
+func formatExplainedCause(x explain.Answer, c etcdops.Cause, pr *msg.Printer) string {
 	head := pr.T("explain.cause", "title", pr.S(c.Title), "sure", pr.T("cmd.confidence."+string(c.Confidence)), "id", c.ID)
 	switch {
 	case c.ID == "unknown": // there is nothing to be sure of
@@ -128,7 +128,7 @@ func formatExplainedCause(x explain.Answer, c explain.Cause, pr *msg.Printer) st
 
 // formatExplainedChain returns the causes that follow from one, each with one line of evidence. A cause is always
 // listed after the one that explains it.
-func formatExplainedChain(causes []explain.Cause, parent, indent string, pr *msg.Printer) string {
+func formatExplainedChain(causes []etcdops.Cause, parent, indent string, pr *msg.Printer) string {
 	var b strings.Builder
 	for i, c := range causes {
 		if c.ExplainedBy.ID == parent {
@@ -147,7 +147,7 @@ func formatUnexplained(x explain.Answer, pr *msg.Printer) string {
 	return "  " + pr.T("explain.unexplained") + "\n" + formatQuotedLines(x.Unexplained, "  ", pr)
 }
 
-func formatQuotedLines(evidence []explain.Evidence, indent string, pr *msg.Printer) string {
+func formatQuotedLines(evidence []etcdops.Evidence, indent string, pr *msg.Printer) string {
 	var b strings.Builder
 	for _, e := range evidence {
 		if text := evidenceText(e, pr); text != "" {
@@ -157,7 +157,7 @@ func formatQuotedLines(evidence []explain.Evidence, indent string, pr *msg.Print
 	return b.String()
 }
 
-func formatExplainAdvice(c explain.Cause, pr *msg.Printer) string {
+func formatExplainAdvice(c etcdops.Cause, pr *msg.Printer) string {
 	var b strings.Builder
 	for _, do := range c.Do {
 		b.WriteString(WrapItem(pr.S(do), "  + ", Width) + "\n")
@@ -193,7 +193,7 @@ func formatSpeakers(x explain.Answer, pr *msg.Printer) string {
 }
 
 // evidenceText quotes a line, with its file and number so that it can be found.
-func evidenceText(e explain.Evidence, pr *msg.Printer) string {
+func evidenceText(e etcdops.Evidence, pr *msg.Printer) string {
 	if e.Text == "" {
 		return ""
 	}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/diagnosis/explain"
 	"github.com/novatui/novatui/etcdops/diagnosis/fromfiles"
@@ -65,7 +66,7 @@ type fileCauseJSON struct {
 	Members     []string           `json:"members"`
 	Remedy      logrules.Remedy    `json:"remedy,omitempty"`
 	Related     []explainCauseJSON `json:"related,omitempty"`
-	Unexplained []explain.Evidence `json:"unexplained,omitempty"`
+	Unexplained []etcdops.Evidence `json:"unexplained,omitempty"`
 }
 
 // NewFileDiagnosis returns a diagnosis with its texts in the printer's language.

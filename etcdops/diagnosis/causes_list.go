@@ -151,7 +151,7 @@ func addEvidence(c *etcdops.Cause, e etcdops.Evidence) {
 }
 
 // addFact adds evidence for a cause that was found on its own node.
-func (b *causeBuilder) addFact(c *nodeCase, cause, variant string, sure etcdops.Confidence, source, detail, text string) {
+func (b *causeBuilder) addFact(c *nodeCase, cause, variant string, sure etcdops.Confidence, source etcdops.EvidenceSource, detail, text string) {
 	b.add(finding{
 		cause: cause, node: c.facts.Node, confidence: sure, variant: variant, detail: detail,
 		evidence: etcdops.Evidence{Source: source, Node: c.facts.Node, Text: text},
@@ -159,12 +159,12 @@ func (b *causeBuilder) addFact(c *nodeCase, cause, variant string, sure etcdops.
 }
 
 // addOwnFact is addFact for evidence in our own words.
-func (b *causeBuilder) addOwnFact(c *nodeCase, cause, variant string, sure etcdops.Confidence, source, detail string, words msg.Msg) {
+func (b *causeBuilder) addOwnFact(c *nodeCase, cause, variant string, sure etcdops.Confidence, source etcdops.EvidenceSource, detail string, words msg.Msg) {
 	b.add(finding{cause: cause, node: c.facts.Node, confidence: sure, variant: variant, detail: detail, evidence: wordEvidence(source, c.facts.Node, words)})
 }
 
 // wordEvidence returns evidence that screens translate. Its text, which scripts read, is English.
-func wordEvidence(source, node string, words msg.Msg) etcdops.Evidence {
+func wordEvidence(source etcdops.EvidenceSource, node string, words msg.Msg) etcdops.Evidence {
 	text := msg.New("en").S(words)
 	e := etcdops.Evidence{Source: source, Node: node, Text: etcdlog.Sanitize(text)}
 	if e.Text == text { // Otherwise the words have what the text must not show.
@@ -205,9 +205,9 @@ func (b *causeBuilder) say(c *etcdops.Cause, variant, detail, repaired string) {
 		}
 		return slices.Concat(args, commandArgs(b.facts, c.Node))
 	}
-	w := kind.Words(variant, argsOf)
+	w := kind.Describe(variant, argsOf)
 	if variant != "" && !msg.Known(w.Title.ID) { // The variant differs only in its advice.
-		own := kind.Words("", argsOf)
+		own := kind.Describe("", argsOf)
 		w.Title, w.Why = own.Title, own.Why
 	}
 	c.Title, c.Why, c.Do, c.DoNot = w.Title, w.Why, w.Do, w.DoNot

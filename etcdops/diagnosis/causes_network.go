@@ -173,7 +173,7 @@ func weighLoggedPartition(causes *causeBuilder, f etcdops.Facts, node string) {
 	}
 }
 
-func listEvidence(source, node string, lines []string) []etcdops.Evidence {
+func listEvidence(source etcdops.EvidenceSource, node string, lines []string) []etcdops.Evidence {
 	var evidence []etcdops.Evidence
 	for _, line := range lines {
 		evidence = append(evidence, etcdops.Evidence{Source: source, Node: node, Text: etcdlog.Sanitize(line)})

@@ -55,7 +55,7 @@ func TestEveryLineAgrees(t *testing.T) {
 			// These lines have a second reading, such as a wrong clock, a slow disk or another version, and explain cannot measure.
 			ambiguous := slices.Contains([]string{"cert-expired", "lock-held", "network-partition"}, c.ID) || strings.Contains(text, "determined cluster version") ||
 				c.ID == "wal-corrupt" && (strings.Contains(text, "wal: snapshot") || strings.Contains(text, "wal: conflicting"))
-			if !slices.ContainsFunc(x.Causes, func(o explain.Cause) bool {
+			if !slices.ContainsFunc(x.Causes, func(o etcdops.Cause) bool {
 				return o.ID == c.ID && (ambiguous || o.Confidence.Weight() >= c.Confidence.Weight())
 			}) {
 				t.Errorf("diagnose says %s (%s), explain %s (%s) of\n%s", c.ID, c.Confidence, x.Causes[0].ID, x.Causes[0].Confidence, text)

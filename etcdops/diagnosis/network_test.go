@@ -108,7 +108,7 @@ func TestFirewallOnEveryNode(t *testing.T) {
 	c := v.CausesOn("master-2")[0]
 	var lines []string
 	for _, e := range c.Evidence {
-		lines = append(lines, e.Source+": "+e.Text)
+		lines = append(lines, string(e.Source)+": "+e.Text)
 	}
 	const want = `firewall: nft, table inet filter: chain input: reject # handle 2
 network: master-1, master-3 -> master-2: 2380 rejected, 2379 rejected

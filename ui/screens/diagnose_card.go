@@ -212,7 +212,7 @@ func formatCauseTitle(p widget.Painter, c etcdops.Cause, w int) string {
 
 // renderEvidence returns a line of evidence behind its source.
 func (v causeView) renderEvidence(e etcdops.Evidence, w int) []string {
-	where, rows := e.Source, wholeText
+	where, rows := string(e.Source), wholeText
 	if v.tight {
 		rows = 2
 	}

@@ -189,7 +189,7 @@ func (v evidenceView) numbered(l nodeops.LogLine, cited, compact bool, w int) []
 
 // longEvidence shows a line in full, wrapped.
 func (v evidenceView) longEvidence(e etcdops.Evidence, w int) []string {
-	where := e.Source
+	where := string(e.Source)
 	if e.Line > 0 {
 		where += ":" + strconv.Itoa(e.Line)
 	}

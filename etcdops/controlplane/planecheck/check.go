@@ -229,7 +229,7 @@ func (n *node) report(layer etcdops.Layer, id, words string, args ...any) *Findi
 }
 
 func (f *Finding) cite(source, text string) *Finding {
-	f.Evidence = append(f.Evidence, etcdops.Evidence{Source: source, Node: f.Node, Text: text})
+	f.Evidence = append(f.Evidence, etcdops.Evidence{Source: etcdops.EvidenceSource(source), Node: f.Node, Text: text})
 	return f
 }
 

@@ -200,7 +200,7 @@ func (n *node) listConsequences() []etcdops.Cause {
 			continue
 		}
 		if attempt, _ := n.Attempt(name); len(attempt.Log) > 0 {
-			c.Evidence = []etcdops.Evidence{{Source: name, Node: n.Name, Text: attempt.Log[len(attempt.Log)-1].Text}}
+			c.Evidence = []etcdops.Evidence{{Source: etcdops.EvidenceSource(name), Node: n.Name, Text: attempt.Log[len(attempt.Log)-1].Text}}
 		}
 		if causes = append(causes, c); name == controlplane.APIServer {
 			upstream = c.Ref()

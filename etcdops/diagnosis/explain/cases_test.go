@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/test/testkit/labtest"
 	"github.com/novatui/novatui/test/testkit/logtest"
@@ -207,7 +208,7 @@ func TestEveryVariantHasItsWords(t *testing.T) {
 	x := &writer{newRanker(&input{})}
 	check := func(cause, variant string) {
 		c := x.words(weighed{id: cause, variant: variant})
-		hasWords(t, Answer{Verdict: c.Title, Why: c.Why, Causes: []Cause{c}})
+		hasWords(t, Answer{Verdict: c.Title, Why: c.Why, Causes: []etcdops.Cause{c}})
 	}
 	for id, cause := range x.rules.Causes {
 		if cause.Remedy == "" || strings.HasPrefix(id, "distro-") {

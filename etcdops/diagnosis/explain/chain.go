@@ -12,13 +12,13 @@ import (
 // chain collects the causes of an answer, best first, and links each to the nearest earlier one that explains it.
 // Links that only point back cannot form a cycle, although rules/causes.yaml has some.
 type chain struct {
-	causes   []Cause
+	causes   []etcdops.Cause
 	explains [][]string          // by place in causes
 	findings []kuberules.Finding // those among causes
 }
 
 // findParent returns the cause from which another one follows. A suspicion explains only symptoms and suspicions.
-func (ch *chain) findParent(c Cause) etcdops.CauseRef {
+func (ch *chain) findParent(c etcdops.Cause) etcdops.CauseRef {
 	for i, parent := range slices.Backward(ch.causes) {
 		isCredible := parent.Confidence != etcdops.Possible || c.Symptom || c.Confidence == etcdops.Possible
 		// A symptom leads to a cause only as a link in the chain of a root.
@@ -30,13 +30,13 @@ func (ch *chain) findParent(c Cause) etcdops.CauseRef {
 	return etcdops.CauseRef{}
 }
 
-func (ch *chain) addEtcdCause(c Cause) {
+func (ch *chain) addEtcdCause(c etcdops.Cause) {
 	c.ExplainedBy = ch.findParent(c)
 	ch.causes, ch.explains = append(ch.causes, c), append(ch.explains, logrules.Known().Causes[c.ID].Explains)
 }
 
 // addFinding links only a symptom: any other finding names a fault of its own.
-func (ch *chain) addFinding(c Cause, f kuberules.Finding) {
+func (ch *chain) addFinding(c etcdops.Cause, f kuberules.Finding) {
 	if f.Symptom {
 		c.ExplainedBy = ch.findParent(c)
 	}
@@ -44,8 +44,8 @@ func (ch *chain) addFinding(c Cause, f kuberules.Finding) {
 }
 
 // addSymptom adds a symptom if it follows from an earlier cause.
-func (ch *chain) addSymptom(c Cause, f kuberules.Finding) {
-	if c.ID != "unknown" && ch.findParent(c).ID != "" && !slices.ContainsFunc(ch.causes, func(o Cause) bool { return o.ID == c.ID }) {
+func (ch *chain) addSymptom(c etcdops.Cause, f kuberules.Finding) {
+	if c.ID != "unknown" && ch.findParent(c).ID != "" && !slices.ContainsFunc(ch.causes, func(o etcdops.Cause) bool { return o.ID == c.ID }) {
 		ch.addFinding(c, f)
 	}
 }

@@ -95,19 +95,19 @@ func (x *writer) addClue(a *Answer) {
 		}
 		k.describe(a, value, isBlank)
 		x.addClueCheck(c, k, isBlank)
-		c.quote(l.quote())
+		c.Quote(l.quote())
 		return
 	}
 }
 
-func (k clue) fits(c Cause, isBlank bool) bool {
+func (k clue) fits(c etcdops.Cause, isBlank bool) bool {
 	if c.ID == "healthy" {
 		return k.cause != ""
 	}
 	return !slices.Contains(k.repeats, c.ID) && (isBlank || c.Symptom || slices.Contains(k.refines, c.ID))
 }
 
-func (x *writer) addClueCheck(c *Cause, k clue, isBlank bool) {
+func (x *writer) addClueCheck(c *etcdops.Cause, k clue, isBlank bool) {
 	if !isBlank || k.check == "" || !x.platform.HasNodeTools() {
 		return
 	}
@@ -127,7 +127,8 @@ func (k clue) describe(a *Answer, value string, isBlank bool) {
 		if k.cause != "" {
 			c.ID = k.cause
 		}
-		c.Words = logrules.Words{Title: title, Why: msg.M("explain.clue.why"), DoNot: []msg.Msg{msg.M("diagnosis.dont.destroy-on-suspicion")}}
+		c.Title, c.Why = title, msg.M("explain.clue.why")
+		c.Do, c.DoNot = nil, []msg.Msg{msg.M("diagnosis.dont.destroy-on-suspicion")}
 		c.Confidence, a.Remedy = etcdops.Possible, logrules.UnsafeToAct
 		a.Verdict, a.Why = msg.M("explain.verdict.clue-alone", "clue", title), msg.M("explain.why.check")
 	case a.Verdict.ID == "explain.verdict.symptom":

@@ -29,7 +29,7 @@ func (x *ranker) context() {
 	case lost && x.members > 1:
 		x.addFact("quorum-lost", etcdops.Certain, logrules.Unit, fmt.Sprintf("%d of %d members down", x.down, x.members))
 	case x.tool.noQuorum != "" && x.members != 1:
-		x.add(finding{cause: "quorum-lost", sure: etcdops.Possible, variant: "client", symptom: true, evidence: Evidence{Source: logrules.Etcdctl, Text: x.tool.noQuorum}})
+		x.add(finding{cause: "quorum-lost", sure: etcdops.Possible, variant: "client", symptom: true, evidence: etcdops.Evidence{Source: logrules.Etcdctl, Text: x.tool.noQuorum}})
 	}
 	x.compareHashes()
 	x.compareLeaders()

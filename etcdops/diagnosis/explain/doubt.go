@@ -76,8 +76,8 @@ var doubts = []doubt{
 	},
 }
 
-func (d doubt) fits(c Cause) bool {
-	return !c.Symptom && slices.Contains(d.causes, c.ID) && slices.ContainsFunc(c.Evidence, func(e Evidence) bool { return d.line.MatchString(e.Text) })
+func (d doubt) fits(c etcdops.Cause) bool {
+	return !c.Symptom && slices.Contains(d.causes, c.ID) && slices.ContainsFunc(c.Evidence, func(e etcdops.Evidence) bool { return d.line.MatchString(e.Text) })
 }
 
 func (d doubt) isOpen(lines []line) bool {

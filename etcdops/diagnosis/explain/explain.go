@@ -44,50 +44,16 @@ type Input struct {
 	Version   string // of etcd, where it is known; else it is looked for in the texts
 }
 
-// Evidence is a line that a cause rests on: its first occurrence, and
-// how often and where last the same was said.
-type Evidence struct {
-	Source   logrules.Source `json:"source"`
-	File     string          `json:"file,omitempty"`
-	Line     int             `json:"line,omitempty"` // within the file, from 1
-	Text     string          `json:"text"`           // cleaned
-	LastLine int             `json:"last_line,omitempty"`
-	Count    int             `json:"count,omitempty"`
-	Speaker  string          `json:"speaker,omitempty"` // the program that wrote the line
-	Pod      string          `json:"pod,omitempty"`     // whose log it is, where the input names it
-}
-
-// same reports whether both are the same line.
-func (e Evidence) same(o Evidence) bool {
-	return e.Source == o.Source && e.File == o.File && e.Line == o.Line && e.Text == o.Text
-}
-
 // Speaker is a program whose lines the texts contain.
 type Speaker struct {
 	Name  string `json:"name"`
 	Lines int    `json:"lines"`
 }
 
-// Cause is one cause with what it rests on.
-type Cause struct {
-	ID         string
-	Confidence etcdops.Confidence
-	Evidence   []Evidence
-	logrules.Words
-	// Symptom says that this is what fails, and not why.
-	Symptom bool
-	// ExplainedBy is the earlier cause of the answer from which this one follows; zero for a root.
-	ExplainedBy etcdops.CauseRef
-	// Commands fix the cause, or show more where the texts do not decide. CommandsOn says where
-	// they run: a paste rarely names the node.
-	Commands   []etcdops.FixCommand
-	CommandsOn msg.Msg
-}
-
 // Answer is what the texts say: the causes, best first, and what to do.
 type Answer struct {
 	Remedy logrules.Remedy
-	Causes []Cause
+	Causes []etcdops.Cause
 	// Verdict is the answer in one sentence, and Why is the reason for the remedy.
 	Verdict, Why msg.Msg
 	Lines        int // read
@@ -96,7 +62,7 @@ type Answer struct {
 	// Platform is kubeadm, k3s, rke2, other or unknown.
 	Platform string
 	// Unexplained has each program's last fatal line, unless a cause accounts for it.
-	Unexplained []Evidence
+	Unexplained []etcdops.Evidence
 	// Earlier are the faults that are over, oldest first.
 	Earlier []Episode
 }
@@ -116,7 +82,7 @@ func Sources(in Input, logs ...*logread.Source) (Answer, error) {
 		}
 	}
 	for _, part := range []struct {
-		source logrules.Source
+		source etcdops.EvidenceSource
 		texts  []Text
 	}{{logrules.Log, in.Log}, {logrules.Peers, in.Peers}, {logrules.Etcdctl, in.Etcdctl}, {logrules.Unit, []Text{{R: strings.NewReader(in.UnitState)}}}} {
 		for _, t := range part.texts {
@@ -143,7 +109,7 @@ func Sources(in Input, logs ...*logread.Source) (Answer, error) {
 	return a, nil
 }
 
-func readText(source logrules.Source, t Text) (*logread.Text, error) {
+func readText(source etcdops.EvidenceSource, t Text) (*logread.Text, error) {
 	origin := logread.Origin{File: t.Name, IsOutput: source == logrules.Etcdctl || source == logrules.Unit}
 	if source == logrules.Etcdctl {
 		origin.Program = logsource.Etcdctl

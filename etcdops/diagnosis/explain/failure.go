@@ -18,7 +18,7 @@ import (
 type reading struct {
 	errorline.Failure
 	by       logsource.Speaker
-	evidence Evidence
+	evidence etcdops.Evidence
 }
 
 // isCause reports whether the line says why a program fails. What kubectl prints is about one request.
@@ -118,11 +118,11 @@ func (x *writer) correctHead(a *Answer, list []reading) bool {
 	for i, r := range list {
 		isMisread := slices.Contains(r.Kind.Corrects, head.ID) && !isAttested
 		isWrapped := i == 0 && head.Symptom && head.ID != "unknown" && r.Kind.Precise
-		if (isMisread || isWrapped) && r.evidence.isQuotedIn(a.Causes[:1]) {
+		if (isMisread || isWrapped) && isQuotedIn(r.evidence, a.Causes[:1]) {
 			r.Level = max(r.Level, errorline.Error)
 			if isMisread {
-				a.Causes = slices.DeleteFunc(a.Causes, func(c Cause) bool { return c.ExplainedBy.ID == head.ID })
-				a.Causes[0] = Cause{ID: "unknown"}
+				a.Causes = slices.DeleteFunc(a.Causes, func(c etcdops.Cause) bool { return c.ExplainedBy.ID == head.ID })
+				a.Causes[0] = etcdops.Cause{ID: "unknown"}
 			}
 			x.leadWith(a, r)
 			return true
@@ -144,10 +144,10 @@ func (x *writer) addToSymptom(a *Answer, r reading) {
 	case r.isCause() && (r.Kind.Cause != "file-missing" || r.Level == errorline.Plain), r.Kind.Name == "bootstrap", r.Kind.Precise: // A healthy kubelet misses files too.
 		own := x.describeReading(r)
 		a.Verdict, c.Do = msg.M("explain.verdict.beside", "cause", c.Title, "error", own.Title), append(own.Do, c.Do...)
-		if !slices.ContainsFunc(c.Evidence, r.evidence.isAt) {
+		if !slices.ContainsFunc(c.Evidence, r.evidence.IsAt) {
 			c.Evidence = append(c.Evidence, r.evidence)
 		}
-	case r.Level == errorline.Plain && !r.Kind.Follows() && !r.isOfTool() && !r.evidence.isQuotedIn(a.Causes):
+	case r.Level == errorline.Plain && !r.Kind.Follows() && !r.isOfTool() && !isQuotedIn(r.evidence, a.Causes):
 		// An error that no rule knows may well be the cause.
 		a.Verdict = msg.M("explain.verdict.also", "cause", c.Title, "error", x.describeReading(r).Title)
 		c.Evidence = append(c.Evidence, r.evidence)
@@ -163,7 +163,7 @@ func (x *writer) sharpen(a *Answer, list []reading) {
 	// etcd only warns of a certificate that it rejects.
 	namesFault := func(r reading) bool { return r.isCause() || r.Kind.Cause == c.ID }
 	at := slices.IndexFunc(list, func(r reading) bool {
-		return slices.ContainsFunc(c.Evidence, r.evidence.isAt) && r.Kind != errorline.UnitFailed && (r.Level >= errorline.Plain || namesFault(r))
+		return slices.ContainsFunc(c.Evidence, r.evidence.IsAt) && r.Kind != errorline.UnitFailed && (r.Level >= errorline.Plain || namesFault(r))
 	})
 	if at < 0 {
 		return
@@ -189,15 +189,10 @@ func (x *writer) sharpen(a *Answer, list []reading) {
 	a.Verdict = formatVerdict(c.Title, string(c.Confidence), msg.M("explain.remedy.steps"))
 }
 
-// isAt reports whether both quote the same line, however they have cleaned it.
-func (e Evidence) isAt(o Evidence) bool {
-	return e.Source == o.Source && e.File == o.File && e.Line == o.Line
-}
-
 // isQuotedIn reports whether a line is, or may repeat, the evidence of a cause.
-func (e Evidence) isQuotedIn(causes []Cause) bool {
-	return slices.ContainsFunc(causes, func(c Cause) bool {
-		return slices.ContainsFunc(c.Evidence, func(o Evidence) bool { return e.isAt(o) || e.File == o.File && e.Line == o.LastLine })
+func isQuotedIn(e etcdops.Evidence, causes []etcdops.Cause) bool {
+	return slices.ContainsFunc(causes, func(c etcdops.Cause) bool {
+		return slices.ContainsFunc(c.Evidence, func(o etcdops.Evidence) bool { return e.IsAt(o) || e.File == o.File && e.Line == o.LastLine })
 	})
 }
 
@@ -205,18 +200,18 @@ func (e Evidence) isQuotedIn(causes []Cause) bool {
 func (x *writer) leadWith(a *Answer, r reading) {
 	c, old := x.describeReading(r), a.Causes[0]
 	if old.ID == "unknown" {
-		c.inheritUnknown(old, r)
+		inheritUnknown(&c, old, r)
 	}
 	if c.Symptom && len(c.Commands) == 0 && !x.heard(logsource.Etcd) && x.platform.HasNodeTools() {
 		x.setCommands(&c, kuberules.AffectedNode, "", []string{readNodeJournal})
 	}
-	rest := slices.DeleteFunc(a.Causes, func(o Cause) bool { return o.ID == "unknown" || o.ID == c.ID })
+	rest := slices.DeleteFunc(a.Causes, func(o etcdops.Cause) bool { return o.ID == "unknown" || o.ID == c.ID })
 	for i := range rest {
 		if rest[i].ExplainedBy.ID == "unknown" {
 			rest[i].ExplainedBy.ID = c.ID
 		}
 	}
-	a.Causes, a.Unexplained = append([]Cause{c}, rest...), slices.DeleteFunc(a.Unexplained, r.evidence.isAt)
+	a.Causes, a.Unexplained = append([]etcdops.Cause{c}, rest...), slices.DeleteFunc(a.Unexplained, r.evidence.IsAt)
 	switch a.Remedy = logrules.UnsafeToAct; {
 	case r.Kind == errorline.UnitFailed:
 		a.Verdict, a.Why = msg.M("explain.verdict.symptom", "cause", c.Title), msg.M("explain.why.symptom")
@@ -231,9 +226,9 @@ func (x *writer) leadWith(a *Answer, r reading) {
 }
 
 // inheritUnknown keeps what is of use in the unknown cause that an error line replaces.
-func (c *Cause) inheritUnknown(old Cause, r reading) {
+func inheritUnknown(c *etcdops.Cause, old etcdops.Cause, r reading) {
 	if c.Symptom || old.Symptom { // Otherwise they are merely the last lines.
-		c.Evidence = append(c.Evidence, slices.DeleteFunc(old.Evidence, r.evidence.isAt)...)
+		c.Evidence = append(c.Evidence, slices.DeleteFunc(old.Evidence, r.evidence.IsAt)...)
 	}
 	if r.isOfExternalEtcd() {
 		return
@@ -254,15 +249,16 @@ var downCauses = map[string]string{
 }
 
 // describeReading gives an error line its texts and commands.
-func (x *writer) describeReading(r reading) Cause {
+func (x *writer) describeReading(r reading) etcdops.Cause {
 	text := func(id string) msg.Msg {
 		return msg.M(id, "program", nameProgram(r), "object", r.Object, "exits", r.Level == errorline.Exit)
 	}
 	kind, place := "explain.failure."+r.Kind.Name, kuberules.AffectedNode
-	c := Cause{ID: "unknown", Confidence: etcdops.Possible, Symptom: true, Evidence: []Evidence{r.evidence}, Words: logrules.Words{
+	c := etcdops.Cause{
+		ID: "unknown", Confidence: etcdops.Possible, Symptom: true, Evidence: []etcdops.Evidence{r.evidence},
 		Title: msg.M("explain.failure.title", "what", text(kind+".title"), "clause", r.Clause),
 		Why:   text("explain.failure.why"), Do: []msg.Msg{text(kind + ".do")}, DoNot: []msg.Msg{msg.M("diagnosis.dont.destroy-on-suspicion")},
-	}}
+	}
 	if r.Kind == errorline.Other && r.Subject != nil {
 		c.Do[0] = adviseOn(r.Subject)
 	}

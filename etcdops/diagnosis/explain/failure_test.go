@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/errorline"
 	"github.com/novatui/novatui/etcdops/logs/kuberules"
 )
@@ -14,7 +15,7 @@ func TestEveryKindOfFailureHasItsWords(t *testing.T) {
 	x := &writer{newRanker(&input{platform: kuberules.Unknown})}
 	for _, kind := range errorline.Kinds {
 		c := x.describeReading(reading{Failure: errorline.Failure{Kind: kind, Level: errorline.Exit, Object: "/oak", Clause: "oak"}})
-		hasWords(t, Answer{Verdict: c.Title, Why: c.Why, Causes: []Cause{c}})
+		hasWords(t, Answer{Verdict: c.Title, Why: c.Why, Causes: []etcdops.Cause{c}})
 	}
 }
 

@@ -92,12 +92,12 @@ func (x *ranker) addUnexplainedExit() {
 }
 
 // listUnexplained returns the fatal lines that an answer does not show otherwise.
-func (x *writer) listUnexplained(causes []Cause, shown []kuberules.Finding) []Evidence {
-	var list []Evidence
+func (x *writer) listUnexplained(causes []etcdops.Cause, shown []kuberules.Finding) []etcdops.Evidence {
+	var list []etcdops.Evidence
 	for i, s := range x.said {
 		for _, line := range x.listOpenFatal(i, shown) {
 			e := s.quote(line.first)
-			if !slices.ContainsFunc(causes, func(c Cause) bool { return slices.ContainsFunc(c.Evidence, e.same) }) {
+			if !slices.ContainsFunc(causes, func(c etcdops.Cause) bool { return slices.ContainsFunc(c.Evidence, e.IsSame) }) {
 				list = append(list, e)
 			}
 		}

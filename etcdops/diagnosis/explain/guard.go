@@ -44,13 +44,13 @@ func (x *writer) describeSituation(a Answer) fixeffect.Situation {
 const startedWithin = 10 * time.Minute
 
 // followsStart reports whether the last evidence of a cause comes right after a start of the program that logs it.
-func (x *input) followsStart(c Cause) bool {
+func (x *input) followsStart(c etcdops.Cause) bool {
 	var start line
 	for _, l := range x.lines {
 		if l.IsStart() {
 			start = l
 		}
-		isLast := func(e Evidence) bool { return e.File == l.File && max(e.Line, e.LastLine) == l.Number }
+		isLast := func(e etcdops.Evidence) bool { return e.File == l.File && max(e.Line, e.LastLine) == l.Number }
 		if start.of == l.of && (start.Subject == l.Subject || x.platform.IsRancher()) && slices.ContainsFunc(c.Evidence, isLast) {
 			if gap, ok := start.Until(l.Entry); ok && gap >= 0 && gap < startedWithin {
 				return true
@@ -67,7 +67,7 @@ var substitutes = map[fixeffect.Reason]string{
 }
 
 // guardAdvice removes from every cause what a plan's preflight checks would block.
-func guardAdvice(causes []Cause, now fixeffect.Situation) {
+func guardAdvice(causes []etcdops.Cause, now fixeffect.Situation) {
 	for i := range causes {
 		c := &causes[i]
 		var ofCommands fixeffect.Effect

@@ -47,7 +47,7 @@ var (
 func checkAdvice(t *testing.T, name string, in Input, a Answer) {
 	t.Helper()
 	head, advice := a.Causes[0], listAdvice(a)
-	hasLostLog := slices.ContainsFunc(a.Causes, func(c Cause) bool {
+	hasLostLog := slices.ContainsFunc(a.Causes, func(c etcdops.Cause) bool {
 		return (c.ID == "raft-lost-log" || c.ID == "already-bootstrapped") && c.Confidence == etcdops.Certain && c.ExplainedBy.ID == ""
 	})
 	isQuorumGone := in.Members > 0 && in.Down >= 0 && !majority.IsReached(in.Members-in.Down, in.Members)

@@ -14,13 +14,13 @@ import (
 
 // Episode is a fault that is over. It has no advice.
 type Episode struct {
-	Cause
+	etcdops.Cause
 	// Duration is that of the longest occurrence, and 0 if the lines have no times.
 	Duration time.Duration
 	// Occurrences is how often the fault came and went.
 	Occurrences int
 	// End is the success that has ended it. It is zero if the program has merely gone on without the error.
-	End Evidence
+	End etcdops.Evidence
 }
 
 // Describe returns how long a fault lasted, and what shows that it is over.
@@ -57,16 +57,16 @@ func (o occurrence) measure() time.Duration {
 
 // pastFault is what the lines of one source that are over say of a cause.
 type pastFault struct {
-	cause   Cause
+	cause   etcdops.Cause
 	of      *said
 	entries []*logread.Entry
 }
 
 // listEpisodes returns the faults that are over, oldest first, unless the answer has them as current ones.
-func (x *writer) listEpisodes(current []Cause) (episodes []Episode) {
+func (x *writer) listEpisodes(current []etcdops.Cause) (episodes []Episode) {
 	for _, f := range slices.Concat(x.listPastOfEtcd(), x.listPastOfOthers()) {
 		e, isNotable := f.summarize(x.lines)
-		isSame := func(c Cause) bool { return c.ID == e.ID && c.Title.ID == e.Title.ID }
+		isSame := func(c etcdops.Cause) bool { return c.ID == e.ID && c.Title.ID == e.Title.ID }
 		if isNotable && !slices.ContainsFunc(current, isSame) && !slices.ContainsFunc(episodes, func(o Episode) bool { return o.ID == e.ID }) {
 			episodes = append(episodes, e)
 		}
@@ -140,7 +140,7 @@ func (f pastFault) summarize(lines []line) (e Episode, isNotable bool) {
 	}
 	longest := slices.MaxFunc(all, func(a, b occurrence) int { return cmp.Compare(a.measure(), b.measure()) })
 	e = Episode{Cause: f.cause, Duration: longest.measure(), Occurrences: len(all)}
-	e.Evidence, e.Do, e.DoNot, e.Commands, e.CommandsOn = []Evidence{f.of.quote(longest.first.Place)}, nil, nil, nil, msg.Msg{}
+	e.Evidence, e.Do, e.DoNot, e.Commands, e.CommandsOn = []etcdops.Evidence{f.of.quote(longest.first.Place)}, nil, nil, nil, msg.Msg{}
 	if end := longest.last.End; !longest.last.HasFaded && slices.Contains(f.of.Entries, end) {
 		e.End = f.of.quote(end.Place)
 	}

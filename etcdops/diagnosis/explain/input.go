@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logfacts"
 	"github.com/novatui/novatui/etcdops/logs/logread"
@@ -37,7 +38,7 @@ type input struct {
 // said is a source with the role in which it was given.
 type said struct {
 	*logread.Source
-	source  logrules.Source
+	source  etcdops.EvidenceSource
 	isWhole bool
 	runs    []*run // of the lines that are not over, newest first
 	facts   logfacts.Facts
@@ -140,13 +141,13 @@ func (s *said) endsInStart() bool {
 }
 
 // quote returns the line at a place as evidence.
-func (s *said) quote(place int) Evidence {
+func (s *said) quote(place int) etcdops.Evidence {
 	e := s.Entries[place-1]
-	return Evidence{Source: s.source, File: e.File, Line: e.Number, Text: strings.TrimSpace(e.Parsed.Text), Speaker: string(e.Speaker), Pod: s.Pod}
+	return etcdops.Evidence{Source: s.source, File: e.File, Line: e.Number, Text: strings.TrimSpace(e.Parsed.Text), Speaker: string(e.Speaker), Pod: s.Pod}
 }
 
 // quoteSeries returns a line that was repeated up to another place.
-func (s *said) quoteSeries(first, last, count int) Evidence {
+func (s *said) quoteSeries(first, last, count int) etcdops.Evidence {
 	e := s.quote(first)
 	if end := s.Entries[last-1]; count > 1 && end.File == e.File {
 		e.Count, e.LastLine = count, end.Number
@@ -154,7 +155,7 @@ func (s *said) quoteSeries(first, last, count int) Evidence {
 	return e
 }
 
-func (l line) quote() Evidence { return l.of.quote(l.Place) }
+func (l line) quote() etcdops.Evidence { return l.of.quote(l.Place) }
 
 func (x *input) heard(s logsource.Speaker) bool {
 	return slices.ContainsFunc(x.speakers, func(o Speaker) bool { return o.Name == string(s) })

@@ -60,7 +60,7 @@ func (c weighed) isProved() bool {
 }
 
 func (c weighed) isFromEtcd() bool {
-	return slices.ContainsFunc(c.evidence, func(e Evidence) bool { return e.Speaker == string(logsource.Etcd) })
+	return slices.ContainsFunc(c.evidence, func(e etcdops.Evidence) bool { return e.Speaker == string(logsource.Etcd) })
 }
 
 // yieldsTo reports whether a symptom is a better answer than a cause.
@@ -116,7 +116,7 @@ func (x *writer) platformText(id string, values map[string]string) msg.Msg {
 }
 
 // describeFinding gives a finding its texts and commands.
-func (x *writer) describeFinding(f kuberules.Finding) Cause {
+func (x *writer) describeFinding(f kuberules.Finding) etcdops.Cause {
 	text := func(parts ...string) msg.Msg {
 		for _, part := range parts {
 			if id := "explain.kube." + strings.ReplaceAll(f.ID, "/", ".") + "." + part; msg.Known(id) {
@@ -128,9 +128,10 @@ func (x *writer) describeFinding(f kuberules.Finding) Cause {
 		}
 		return msg.M("explain.kube.dont")
 	}
-	c := Cause{ID: f.Cause, Confidence: f.Confidence, Symptom: f.Symptom, Words: logrules.Words{
+	c := etcdops.Cause{
+		ID: f.Cause, Confidence: f.Confidence, Symptom: f.Symptom,
 		Title: text("title"), Why: text("why"), Do: []msg.Msg{text("do")}, DoNot: []msg.Msg{text("dont")},
-	}}
+	}
 	if x.platform.IsRancher() {
 		c.Do[0] = text("do.rancher", "do")
 	}
@@ -153,7 +154,7 @@ func (x *writer) describeFinding(f kuberules.Finding) Cause {
 }
 
 // setCommands sets the commands of a cause and says where they run.
-func (x *writer) setCommands(c *Cause, place kuberules.Place, host string, lines []string) {
+func (x *writer) setCommands(c *etcdops.Cause, place kuberules.Place, host string, lines []string) {
 	if len(lines) == 0 {
 		return
 	}

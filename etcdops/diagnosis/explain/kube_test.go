@@ -9,6 +9,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/kuberules"
 )
 
@@ -148,7 +149,7 @@ func TestKubeRulesAreComplete(t *testing.T) {
 			}
 			f := kuberules.Finding{Rule: rule, Values: values}
 			a := x.answerFinding(f)
-			a.Causes = []Cause{x.describeFinding(f)}
+			a.Causes = []etcdops.Cause{x.describeFinding(f)}
 			c := a.Causes[0]
 			x.addNextCommand(&c)
 			x.addPlatformNotes(&a.Causes[0])

@@ -49,7 +49,7 @@ func (r reading) isSpecific() bool {
 
 func (x *writer) addSecondError(a *Answer, r reading) bool {
 	c, own := &a.Causes[0], x.describeReading(r)
-	if c.ID != "unknown" && r.evidence.isQuotedIn(a.Causes) {
+	if c.ID != "unknown" && isQuotedIn(r.evidence, a.Causes) {
 		return false
 	}
 	if a.Verdict.ID == "explain.verdict.symptom" {
@@ -57,20 +57,14 @@ func (x *writer) addSecondError(a *Answer, r reading) bool {
 	}
 	a.Verdict = msg.M("explain.verdict.second", "verdict", a.Verdict, "error", own.Title)
 	c.Do = slices.Insert(c.Do, min(1, len(c.Do)), msg.M("explain.do.second", "step", own.Do[0]))
-	c.quote(r.evidence)
+	c.Quote(r.evidence)
 	return true
-}
-
-func (c *Cause) quote(e Evidence) {
-	if !slices.ContainsFunc(c.Evidence, e.isAt) {
-		c.Evidence = append(c.Evidence, e)
-	}
 }
 
 // addInnerError names the error inside a line of which the rule has read only the wrapper.
 func (x *writer) addInnerError(a *Answer, r reading) bool {
 	c, inner := &a.Causes[0], r.Inner()
-	if inner == "" || !r.evidence.isQuotedIn(a.Causes[:1]) || !x.matchesOnlyWrapper(c.ID, r.Clause, inner) {
+	if inner == "" || !isQuotedIn(r.evidence, a.Causes[:1]) || !x.matchesOnlyWrapper(c.ID, r.Clause, inner) {
 		return false
 	}
 	a.Verdict = msg.M("explain.verdict.inner", "cause", c.Title, "clause", inner)

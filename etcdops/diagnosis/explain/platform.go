@@ -60,7 +60,7 @@ var kubeadmSteps = map[string]step{
 }
 
 // adaptToPlatform rewrites the advice of etcd's first cause for the platform that the texts show.
-func (x *writer) adaptToPlatform(c *Cause, remedy logrules.Remedy) {
+func (x *writer) adaptToPlatform(c *etcdops.Cause, remedy logrules.Remedy) {
 	x.extendAdvice(c, remedy)
 	var steps map[string]step
 	kubeadm := x.platform == kuberules.Kubeadm || x.platform == kuberules.Unknown && x.staticPod
@@ -86,7 +86,7 @@ func (x *writer) adaptToPlatform(c *Cause, remedy logrules.Remedy) {
 }
 
 // replaceSteps puts a platform's own texts and commands in place of the general advice.
-func (x *writer) replaceSteps(c *Cause, steps map[string]step) {
+func (x *writer) replaceSteps(c *etcdops.Cause, steps map[string]step) {
 	var do []msg.Msg
 	var commands []string
 	for _, m := range c.Do {
@@ -108,7 +108,7 @@ func (x *writer) replaceSteps(c *Cause, steps map[string]step) {
 }
 
 // addMemberChecks gives commands to a cause that lies with another member.
-func (x *writer) addMemberChecks(c *Cause, remedy logrules.Remedy) {
+func (x *writer) addMemberChecks(c *etcdops.Cause, remedy logrules.Remedy) {
 	if len(c.Commands) == 0 && remedy == logrules.UnsafeToAct && x.rules.Causes[c.ID].Data && x.members != 1 {
 		x.setCommands(c, kuberules.HealthyNode, "", x.expandEach(showMembers))
 	}
@@ -118,14 +118,14 @@ func (x *writer) addMemberChecks(c *Cause, remedy logrules.Remedy) {
 }
 
 // addServingSecret names the one certificate of K3s and RKE2 that a start does not always renew.
-func (x *writer) addServingSecret(c *Cause) {
+func (x *writer) addServingSecret(c *etcdops.Cause) {
 	if x.platform.IsRancher() && c.ID == "kube-cert-expired" && slices.ContainsFunc(c.Do, func(m msg.Msg) bool { return m.ID == substitutes[fixeffect.HasFailed] }) {
 		c.Do = append(c.Do, x.platformText("explain.do.serving-secret", nil))
 	}
 }
 
 // addPortCheck shows who holds a port: until it is free, a restart fails the same way.
-func (x *writer) addPortCheck(c *Cause) {
+func (x *writer) addPortCheck(c *etcdops.Cause) {
 	if c.ID == "port-in-use" && x.platform.HasNodeTools() {
 		x.setCommands(c, kuberules.AffectedNode, "", []string{"ss -ltnp"})
 	}
@@ -142,7 +142,7 @@ var memberChecks = map[string][]string{
 var showMembers = []string{"{etcdctl} member list -w table", "{etcdctl} endpoint status --cluster -w table"}
 
 // extendAdvice adds what only the reader of a paste needs to be told.
-func (x *writer) extendAdvice(c *Cause, remedy logrules.Remedy) {
+func (x *writer) extendAdvice(c *etcdops.Cause, remedy logrules.Remedy) {
 	switch {
 	case c.Title.ID == "diagnosis.unknown.title" && x.heardOnlyOthers():
 		c.Why, c.Do = msg.M("explain.why.not-etcd"), []msg.Msg{x.platformText("explain.do.etcd-log", nil)}
@@ -172,7 +172,7 @@ func (x *input) mayRunInPod() bool {
 }
 
 // addLookalikes names the other faults that leave the same lines as a cause.
-func (x *writer) addLookalikes(c *Cause) {
+func (x *writer) addLookalikes(c *etcdops.Cause) {
 	switch {
 	case c.ID == "stopped-by-supervisor" && c.Symptom && x.mayRunInPod() && x.platform != kuberules.Bitnami:
 		c.Do = append(c.Do, msg.M("explain.do.who-stops"))
@@ -188,7 +188,7 @@ func (x *writer) addLookalikes(c *Cause) {
 }
 
 // addPlatformNotes says what the commands of the first cause take for granted.
-func (x *writer) addPlatformNotes(c *Cause) {
+func (x *writer) addPlatformNotes(c *etcdops.Cause) {
 	runs := func(program string) bool {
 		return slices.ContainsFunc(c.Commands, func(command etcdops.FixCommand) bool { return strings.Contains(command.Line, program) })
 	}
@@ -232,7 +232,7 @@ var nextCommands = map[string][]string{
 }
 
 // addNextCommand gives an answer without a cause the command that gets more evidence.
-func (x *writer) addNextCommand(c *Cause) {
+func (x *writer) addNextCommand(c *etcdops.Cause) {
 	if len(c.Commands) > 0 || !c.Symptom && c.ID != "unknown" {
 		return
 	}

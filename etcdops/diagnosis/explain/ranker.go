@@ -35,7 +35,7 @@ type finding struct {
 	rule     *logrules.Rule
 	cause    string
 	sure     etcdops.Confidence
-	evidence Evidence
+	evidence etcdops.Evidence
 	remedy   logrules.Remedy
 	variant  string // chooses other words than the cause's own
 	peers    int    // how many peers its lines name
@@ -55,7 +55,7 @@ type weighed struct {
 	repaired string          // the release that repairs the defect that it is
 	detail   string
 	symptom  bool // the surest rule shows only what fails
-	evidence []Evidence
+	evidence []etcdops.Evidence
 }
 
 func (x *ranker) cause(id string) *weighed {
@@ -83,9 +83,9 @@ func (x *ranker) add(f finding) {
 	x.findings = append(x.findings, f)
 	if f.supersedes(c) {
 		c.sure, c.variant, c.remedy, c.repaired, c.detail, c.symptom = f.sure, f.variant, f.remedy, f.repaired, f.detail, f.symptom
-		c.evidence = slices.DeleteFunc(c.evidence, f.evidence.same) // two rules read one line
-		c.evidence = append([]Evidence{f.evidence}, c.evidence...)
-	} else if !slices.ContainsFunc(c.evidence, f.evidence.same) {
+		c.evidence = slices.DeleteFunc(c.evidence, f.evidence.IsSame) // two rules read one line
+		c.evidence = append([]etcdops.Evidence{f.evidence}, c.evidence...)
+	} else if !slices.ContainsFunc(c.evidence, f.evidence.IsSame) {
 		c.evidence = append(c.evidence, f.evidence)
 	}
 	if len(c.evidence) > maxShownLines {
@@ -109,8 +109,8 @@ func (f finding) supersedes(c *weighed) bool {
 const maxShownLines = 6
 
 // addFact adds a cause that no line alone says.
-func (x *ranker) addFact(id string, sure etcdops.Confidence, source logrules.Source, text string) {
-	x.add(finding{cause: id, sure: sure, evidence: Evidence{Source: source, Text: etcdlog.Sanitize(text)}})
+func (x *ranker) addFact(id string, sure etcdops.Confidence, source etcdops.EvidenceSource, text string) {
+	x.add(finding{cause: id, sure: sure, evidence: etcdops.Evidence{Source: source, Text: etcdlog.Sanitize(text)}})
 }
 
 // found reports whether a rule holds.

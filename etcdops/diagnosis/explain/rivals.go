@@ -56,27 +56,27 @@ func (r reading) isOfTool() bool {
 }
 
 // isLastWord reports whether a server has ended over a cause, which no other line can put in doubt.
-func (x *ranker) isLastWord(c Cause, errs []reading) bool {
+func (x *ranker) isLastWord(c etcdops.Cause, errs []reading) bool {
 	return x.isDataBad(c.ID) || slices.ContainsFunc(errs, func(r reading) bool {
-		return r.Level == errorline.Exit && slices.ContainsFunc(c.Evidence, r.evidence.isAt)
+		return r.Level == errorline.Exit && slices.ContainsFunc(c.Evidence, r.evidence.IsAt)
 	})
 }
 
-func (x *ranker) isProved(c Cause) bool {
+func (x *ranker) isProved(c etcdops.Cause) bool {
 	own := x.cause(c.ID)
 	return own != nil && own.isProved()
 }
 
-func (x *ranker) accountsFor(c Cause, id string) bool {
+func (x *ranker) accountsFor(c etcdops.Cause, id string) bool {
 	return c.ID == id || slices.Contains(x.rules.Causes[c.ID].Explains, id)
 }
 
 // outweighs reports whether a program has ended over a fault of its own after the warnings on which a cause rests.
-func (x *ranker) outweighs(r reading, c Cause) bool {
+func (x *ranker) outweighs(r reading, c etcdops.Cause) bool {
 	if r.Level != errorline.Exit || !r.isCause() || x.accountsFor(c, r.Kind.Cause) || x.isProved(c) {
 		return false
 	}
-	return !slices.ContainsFunc(c.Evidence, func(e Evidence) bool {
+	return !slices.ContainsFunc(c.Evidence, func(e etcdops.Evidence) bool {
 		return e.File != r.evidence.File || e.Line > r.evidence.Line || !errorline.IsRemark(e.Text)
 	})
 }
@@ -91,7 +91,7 @@ func (x *writer) findRival(a *Answer, errs []reading) (rival, bool) {
 		}
 	}
 	for _, r := range errs {
-		isOpen := r.Level == errorline.Exit && !r.Kind.Follows() && !x.accountsFor(head, r.Kind.Cause) && slices.ContainsFunc(a.Unexplained, r.evidence.isAt)
+		isOpen := r.Level == errorline.Exit && !r.Kind.Follows() && !x.accountsFor(head, r.Kind.Cause) && slices.ContainsFunc(a.Unexplained, r.evidence.IsAt)
 		// A certificate is checked only by a server that accepts connections.
 		isClosed := head.ID == "cert-bad" && head.Confidence != etcdops.Certain && r.Kind == errorline.Refused && r.Level >= errorline.Plain
 		if isOpen || isClosed {
@@ -102,7 +102,7 @@ func (x *writer) findRival(a *Answer, errs []reading) (rival, bool) {
 }
 
 // competes reports whether a cause is a second root, with lines of its own.
-func (x *ranker) competes(c, head Cause) bool {
+func (x *ranker) competes(c, head etcdops.Cause) bool {
 	switch {
 	case head.ID == "clock-skew" && head.Confidence == etcdops.Likely && slices.Contains(memberOnlyCauses, c.ID) && !c.Symptom:
 		return true // A wrong clock closes no port.
@@ -113,7 +113,7 @@ func (x *ranker) competes(c, head Cause) bool {
 	case x.isProved(head) && c.Confidence != etcdops.Certain:
 		return false
 	}
-	return slices.ContainsFunc(c.Evidence, func(e Evidence) bool { return !slices.ContainsFunc(head.Evidence, e.isAt) })
+	return slices.ContainsFunc(c.Evidence, func(e etcdops.Evidence) bool { return !slices.ContainsFunc(head.Evidence, e.IsAt) })
 }
 
 var (
@@ -124,7 +124,7 @@ var (
 
 // splitMistakes takes the mistakes of the operator's own client out of the roots if something else fails too.
 func (x *writer) splitMistakes(all []kuberules.Finding) (roots, mistakes []kuberules.Finding) {
-	var lines []Evidence
+	var lines []etcdops.Evidence
 	for _, f := range all {
 		if f.Mistake {
 			mistakes, lines = append(mistakes, f), append(lines, x.describeFinding(f).Evidence...)
@@ -137,7 +137,7 @@ func (x *writer) splitMistakes(all []kuberules.Finding) (roots, mistakes []kuber
 	}
 	// Rules for etcd misread the client's lines.
 	rest := slices.DeleteFunc(slices.Clone(x.causes), func(c weighed) bool {
-		return !slices.ContainsFunc(c.evidence, func(e Evidence) bool { return !slices.ContainsFunc(lines, e.isAt) })
+		return !slices.ContainsFunc(c.evidence, func(e etcdops.Evidence) bool { return !slices.ContainsFunc(lines, e.IsAt) })
 	})
 	if x.causes = rest; len(rest) == 0 {
 		x.blameNothing()
@@ -146,11 +146,11 @@ func (x *writer) splitMistakes(all []kuberules.Finding) (roots, mistakes []kuber
 }
 
 // showsOtherFailure reports whether a server or a second client fails on other lines than the given ones.
-func (x *ranker) showsOtherFailure(roots []kuberules.Finding, own []Evidence) bool {
+func (x *ranker) showsOtherFailure(roots []kuberules.Finding, own []etcdops.Evidence) bool {
 	return slices.ContainsFunc(roots, func(f kuberules.Finding) bool { return !f.Fallback && f.Confidence != etcdops.Possible }) ||
 		slices.ContainsFunc(x.causes, func(c weighed) bool { return c.isFromEtcd() && !c.isVague() && c.sure != etcdops.Possible }) ||
 		slices.ContainsFunc(x.recent, func(l line) bool {
-			return l.Speaker != logsource.Shell && serverFails.MatchString(l.Text) && !defaultTarget.MatchString(l.Text) && !slices.ContainsFunc(own, l.quote().isAt)
+			return l.Speaker != logsource.Shell && serverFails.MatchString(l.Text) && !defaultTarget.MatchString(l.Text) && !slices.ContainsFunc(own, l.quote().IsAt)
 		})
 }
 

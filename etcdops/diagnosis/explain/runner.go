@@ -88,7 +88,7 @@ func (x *input) expandEach(checks []string) (lines []string) {
 }
 
 // addUnitCheck makes the journal of a failed unit the next check of a symptom.
-func (x *writer) addUnitCheck(c *Cause, unit string) {
+func (x *writer) addUnitCheck(c *etcdops.Cause, unit string) {
 	if x.platform.HasNodeTools() {
 		c.Do = slices.Insert(c.Do, 0, msg.M("explain.do.failed-unit", "unit", unit))
 		x.setCommands(c, kuberules.AffectedNode, "", []string{readJournal(unit)})
@@ -96,12 +96,12 @@ func (x *writer) addUnitCheck(c *Cause, unit string) {
 }
 
 // fitToUnits replaces the commands for static pods where the control plane runs under systemd.
-func (x *writer) fitToUnits(c *Cause) {
+func (x *writer) fitToUnits(c *etcdops.Cause) {
 	unit := x.findComponentUnit()
 	if unit == "" || x.platform.IsForeign() || !slices.ContainsFunc(c.Commands, func(f etcdops.FixCommand) bool { return needsPods.MatchString(f.Line) }) {
 		return
 	}
-	if strings.HasPrefix(c.ID, "etcd-") || slices.ContainsFunc(c.Evidence, func(e Evidence) bool { return e.Speaker == string(logsource.Etcd) }) {
+	if strings.HasPrefix(c.ID, "etcd-") || slices.ContainsFunc(c.Evidence, func(e etcdops.Evidence) bool { return e.Speaker == string(logsource.Etcd) }) {
 		unit = "etcd"
 	}
 	c.Do = append(c.Do, msg.M("explain.do.unit-flags", "unit", unit))

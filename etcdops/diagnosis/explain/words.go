@@ -139,9 +139,11 @@ func (x *writer) describeReason(reason string) msg.Msg {
 }
 
 // sortLastWords puts the lines of an unknown cause, which are collected newest first, into the order of their text.
-func sortLastWords(c *Cause) {
+func sortLastWords(c *etcdops.Cause) {
 	if c.ID == "unknown" {
-		slices.SortStableFunc(c.Evidence, func(a, b Evidence) int { return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line)) })
+		slices.SortStableFunc(c.Evidence, func(a, b etcdops.Evidence) int {
+			return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line))
+		})
 	}
 }
 
@@ -255,7 +257,7 @@ func (x *ranker) chooseVariant(c weighed) string {
 }
 
 // words gives a cause its texts.
-func (x *writer) words(c weighed) Cause {
+func (x *writer) words(c weighed) etcdops.Cause {
 	remote, own := x.findBlame(c)
 	args := func(id string) []any {
 		list := append(x.names(id), "repaired", c.repaired, "detail", c.detail)
@@ -264,10 +266,8 @@ func (x *writer) words(c weighed) Cause {
 		}
 		return list
 	}
-	out := Cause{
-		ID: c.id, Confidence: cmp.Or(c.sure, etcdops.Possible), Symptom: c.symptom, Evidence: slices.Clone(c.evidence),
-		Words: x.rules.Causes[c.id].Words(x.chooseVariant(c), args),
-	}
+	out := x.rules.Causes[c.id].Describe(x.chooseVariant(c), args)
+	out.ID, out.Confidence, out.Symptom, out.Evidence = c.id, cmp.Or(c.sure, etcdops.Possible), c.symptom, slices.Clone(c.evidence)
 	// diagnose has measured what its texts say. Where lines alone show less, they have texts of their own.
 	if id := "explain.pasted." + c.id; x.chooseVariant(c) == "" && msg.Known(id+".title") {
 		out.Title, out.Why = msg.M(id+".title"), msg.M(id+".why")

@@ -23,7 +23,6 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
-	"github.com/novatui/novatui/etcdops/diagnosis/explain"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/internal/text/untrusted"
 )
@@ -55,7 +54,7 @@ type History struct {
 }
 
 // sourceDisk is what a live diagnosis calls this evidence too.
-const sourceDisk logrules.Source = "disk"
+const sourceDisk etcdops.EvidenceSource = "disk"
 
 func formatID(id uint64) string {
 	if id == 0 {
@@ -253,12 +252,12 @@ func quotePaths(paths []string) string {
 // judgeFiles is never certain: copying the files of a running member can corrupt them.
 func (r *reader) judgeFiles(m *Member, set collected.Set) {
 	add := func(id, file, text string) {
-		c := describeCause(id, etcdops.Likely, explain.Evidence{Source: sourceDisk, File: file, Text: untrusted.OneLine(text)})
+		c := describeCause(id, etcdops.Likely, etcdops.Evidence{Source: sourceDisk, File: file, Text: untrusted.OneLine(text)})
 		c.Why, c.Do = msg.M("files.why."+id), append([]msg.Msg{msg.M("files.do.copy-again")}, r.adviseByQuorum()...)
 		if m.Data.IsSnapshot {
 			c.Do, c.DoNot = nil, nil
 		}
-		r.Findings = addFinding(r.Findings, Finding{Members: []string{m.Name}, Causes: []explain.Cause{c}, Remedy: logrules.UnsafeToAct})
+		r.Findings = addFinding(r.Findings, Finding{Members: []string{m.Name}, Causes: []etcdops.Cause{c}, Remedy: logrules.UnsafeToAct})
 	}
 	d := m.Data
 	if d.Database != nil && !d.IsIntact() {
@@ -291,7 +290,7 @@ func (d *Data) findMissingSnapshot(set collected.Set) (newest uint64) {
 }
 
 func (r *reader) judgeHistories() {
-	var evidence []explain.Evidence
+	var evidence []etcdops.Evidence
 	for _, m := range r.Members {
 		if m.Data == nil || m.Data.history == 0 {
 			continue
@@ -300,21 +299,24 @@ func (r *reader) judgeHistories() {
 		if h.Members = append(h.Members, m.Name); end == (raftlog.EntryID{Term: h.Term, Index: h.Index}) {
 			h.Newest = append(h.Newest, m.Name)
 		}
-		evidence = append(evidence, explain.Evidence{Source: sourceDisk, File: m.Data.Path, Text: fmt.Sprintf(
+		evidence = append(evidence, etcdops.Evidence{Source: sourceDisk, File: m.Data.Path, Text: fmt.Sprintf(
 			"history %d, cluster %s, term %d, index %d", m.Data.history, m.ClusterID, end.Term, end.Index)})
 	}
 	if len(r.Histories) > 1 { // One may be from before a restore, so it need not be a fault.
-		c := explain.Cause{ID: "data-parted", Confidence: etcdops.Possible, Evidence: evidence, Words: logrules.Words{
+		c := etcdops.Cause{
+			ID: "data-parted", Confidence: etcdops.Possible, Evidence: evidence,
 			Title: msg.M("files.histories.title"), Why: msg.M("files.histories.why"),
 			Do: []msg.Msg{msg.M("files.histories.do")}, DoNot: []msg.Msg{msg.M("diagnosis.dont.destroy-on-suspicion")},
-		}}
-		r.Findings = append(r.Findings, Finding{Causes: []explain.Cause{c}, Remedy: logrules.UnsafeToAct})
+		}
+		r.Findings = append(r.Findings, Finding{Causes: []etcdops.Cause{c}, Remedy: logrules.UnsafeToAct})
 	}
 }
 
-func describeCause(id string, confidence etcdops.Confidence, evidence explain.Evidence) explain.Cause {
+func describeCause(id string, confidence etcdops.Confidence, evidence etcdops.Evidence) etcdops.Cause {
 	names := func(string) []any {
 		return []any{"node", msg.M("explain.this-node"), "member", msg.M("explain.this-member"), "detail", ""}
 	}
-	return explain.Cause{ID: id, Confidence: confidence, Evidence: []explain.Evidence{evidence}, Words: logrules.Known().Causes[id].Words("", names)}
+	c := logrules.Known().Causes[id].Describe("", names)
+	c.Confidence, c.Evidence = confidence, []etcdops.Evidence{evidence}
+	return c
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis/explain"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
@@ -100,10 +101,10 @@ func (e endpointJSON) isEtcdctls(content []byte) bool {
 }
 
 // addAlarms has the rules judge alarms, in the words of etcdctl alarm list.
-func (r *reader) addAlarms(alarms []string, source logrules.Source, file string) {
+func (r *reader) addAlarms(alarms []string, source etcdops.EvidenceSource, file string) {
 	for _, alarm := range slices.Compact(slices.Sorted(slices.Values(alarms[:min(len(alarms), maxMembers)]))) {
 		if f, found := r.explainTools([]toolText{{file, "alarm:" + alarm}}); found {
-			f.Causes[0].Evidence = []explain.Evidence{{Source: source, File: file, Text: "alarm " + alarm}}
+			f.Causes[0].Evidence = []etcdops.Evidence{{Source: source, File: file, Text: "alarm " + alarm}}
 			r.Findings = addFinding(r.Findings, f)
 		}
 	}

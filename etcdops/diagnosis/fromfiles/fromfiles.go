@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/collected"
 	"github.com/novatui/novatui/etcdops/diagnosis/explain"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
@@ -58,10 +59,10 @@ func (m *Member) IsUnmatched() bool { return m.Data != nil && m.ID == "" }
 type Finding struct {
 	// Members is empty for a cause of the entire cluster.
 	Members []string
-	Causes  []explain.Cause
+	Causes  []etcdops.Cause
 	Remedy  logrules.Remedy
 	// Unexplained are fatal lines that no cause accounts for.
-	Unexplained []explain.Evidence
+	Unexplained []etcdops.Evidence
 	// Episode is set for a fault that is over.
 	Episode explain.Episode
 }

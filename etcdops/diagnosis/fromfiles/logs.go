@@ -148,7 +148,7 @@ func (r *reader) addAnswer(answer explain.Answer, members []string, file string,
 		r.Findings = addFinding(r.Findings, f)
 	}
 	for _, e := range answer.Earlier {
-		r.Earlier = addFinding(r.Earlier, Finding{Members: slices.Clone(members), Causes: []explain.Cause{e.Cause}, Episode: e})
+		r.Earlier = addFinding(r.Earlier, Finding{Members: slices.Clone(members), Causes: []etcdops.Cause{e.Cause}, Episode: e})
 	}
 }
 
@@ -165,7 +165,7 @@ func (r *reader) isDisarmed(m *Member) bool {
 }
 
 // fitCommands drops explain's commands, which are for kubeadm, if the file is from OpenShift.
-func fitCommands(c *explain.Cause, file string) {
+func fitCommands(c *etcdops.Cause, file string) {
 	if strings.Contains(file, "openshift-") || strings.Contains(file, "etcd_info/") {
 		c.Commands = nil
 		c.Do = slices.DeleteFunc(c.Do, func(do msg.Msg) bool { return do.ID == "explain.do.assumed-kubeadm" })
@@ -201,7 +201,7 @@ func makeFinding(answer explain.Answer) (Finding, bool) {
 	return Finding{Causes: answer.Causes, Remedy: answer.Remedy, Unexplained: answer.Unexplained}, answer.Causes[0].ID != "healthy" && !answer.IsBlank()
 }
 
-func dropAdvice(causes []explain.Cause) {
+func dropAdvice(causes []etcdops.Cause) {
 	for i := range causes {
 		causes[i].Do, causes[i].DoNot, causes[i].Commands = nil, nil, nil
 	}

@@ -47,15 +47,9 @@ type Advice struct {
 	DoNot []string `yaml:"do_not"`
 }
 
-// Words are the texts of a cause.
-type Words struct {
-	Title, Why msg.Msg
-	Do, DoNot  []msg.Msg
-}
-
-// Words returns the texts of the cause, or those of a variant that has its own. args gives
-// the arguments of each text, by its id.
-func (c Cause) Words(variant string, args func(id string) []any) Words {
+// Describe returns a cause of this kind with its texts, or with those of a variant that has its own.
+// args gives the arguments of each text, by its id.
+func (c Cause) Describe(variant string, args func(id string) []any) etcdops.Cause {
 	id := "diagnosis." + c.ID
 	if variant != "" {
 		id += "." + variant
@@ -64,7 +58,7 @@ func (c Cause) Words(variant string, args func(id string) []any) Words {
 	if !ok {
 		how = Advice{Do: c.Do, DoNot: c.DoNot}
 	}
-	w := Words{Title: msg.M(id + ".title"), Why: msg.M(id+".why", args(id+".why")...)}
+	w := etcdops.Cause{ID: c.ID, Title: msg.M(id + ".title"), Why: msg.M(id+".why", args(id+".why")...)}
 	for _, name := range how.Do {
 		w.Do = append(w.Do, msg.M("diagnosis.do."+name, args("diagnosis.do."+name)...))
 	}
@@ -93,18 +87,15 @@ const (
 // Remedies are all remedies that the rules may name.
 var Remedies = []Remedy{Restart, Rejoin, Restore, FixCause, Wait, None, UnsafeToAct, ByQuorum}
 
-// Source is a kind of text that a rule may read.
-type Source string
-
-// The sources.
+// The kinds of text that a rule may read.
 const (
-	Log     Source = "log"     // of the member that is judged
-	Peers   Source = "peers"   // logs of other members
-	Etcdctl Source = "etcdctl" // what etcdctl and similar tools printed
-	Unit    Source = "unit"    // the state of the service, as its platform says it
+	Log     etcdops.EvidenceSource = "log"     // of the member that is judged
+	Peers   etcdops.EvidenceSource = "peers"   // logs of other members
+	Etcdctl etcdops.EvidenceSource = "etcdctl" // what etcdctl and similar tools printed
+	Unit    etcdops.EvidenceSource = "unit"    // the state of the service, as its platform says it
 )
 
-var sources = []Source{Log, Peers, Etcdctl, Unit}
+var sources = []etcdops.EvidenceSource{Log, Peers, Etcdctl, Unit}
 
 // Condition is a condition that a rule sets beyond the lines of the log. Whoever applies the
 // rules says whether it holds (Facts.Is).
@@ -164,7 +155,7 @@ type Rule struct {
 	Variant string `yaml:"variant"`
 	// In are the sources that the rule reads; without any, these are all but the peers'
 	// logs.
-	In []Source `yaml:"in"`
+	In []etcdops.EvidenceSource `yaml:"in"`
 	// Pasted says that the rule is only for texts without facts beside them, where weaker
 	// signs must do.
 	Pasted bool `yaml:"pasted"`
@@ -193,7 +184,7 @@ type Rule struct {
 }
 
 // Reads reports whether the rule reads a source.
-func (r *Rule) Reads(s Source) bool {
+func (r *Rule) Reads(s etcdops.EvidenceSource) bool {
 	if len(r.In) == 0 {
 		return s != Peers
 	}

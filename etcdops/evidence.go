@@ -1,0 +1,51 @@
+package etcdops
+
+import (
+	"slices"
+
+	"github.com/novatui/novatui/assets/msg"
+)
+
+// EvidenceSource says where evidence is from: a kind of text (log, peers, etcdctl, unit), a kind of fact (env, disk,
+// certs, ports, status), or the program of the control plane that has logged it.
+type EvidenceSource string
+
+// Evidence is one line that a cause rests on.
+type Evidence struct {
+	Source EvidenceSource `json:"source"`
+	// Node is where the line was read on a cluster, and File where it was read offline.
+	Node string `json:"node,omitempty"`
+	File string `json:"file,omitempty"`
+	Line int    `json:"line,omitempty"` // within the source, from 1
+	Text string `json:"text"`           // already cleaned
+	// LastLine and Count say where last and how often the same was said.
+	LastLine int    `json:"last_line,omitempty"`
+	Count    int    `json:"count,omitempty"`
+	Speaker  string `json:"speaker,omitempty"` // the program that wrote the line
+	Pod      string `json:"pod,omitempty"`     // whose log it is, where the input names it
+	// Words is Text as a message, where it is novatui's own sentence and no quotation. It is not stored.
+	Words *msg.Msg `json:"-"`
+}
+
+// Describe returns the text for a reader of any language.
+func (e Evidence) Describe() msg.Msg {
+	if e.Words != nil {
+		return *e.Words
+	}
+	return msg.Raw(e.Text)
+}
+
+// IsAt reports whether both quote the same line, however they have cleaned it.
+func (e Evidence) IsAt(o Evidence) bool {
+	return e.Source == o.Source && e.Node == o.Node && e.File == o.File && e.Line == o.Line
+}
+
+// IsSame reports whether both quote the same line in the same words.
+func (e Evidence) IsSame(o Evidence) bool { return e.IsAt(o) && e.Text == o.Text }
+
+// Quote adds a line to the evidence of a cause, unless it has that line.
+func (c *Cause) Quote(e Evidence) {
+	if !slices.ContainsFunc(c.Evidence, e.IsAt) {
+		c.Evidence = append(c.Evidence, e)
+	}
+}
