@@ -25,6 +25,19 @@ type Cause struct {
 	Symptom bool `json:"symptom,omitempty"`
 	// ExplainedBy is the cause from which this one follows; zero for a root.
 	ExplainedBy CauseRef `json:"explained_by,omitzero"`
+	// Blockage orders the causes while a verdict is made, and is not stored.
+	Blockage `json:"-"`
+}
+
+// Blockage says what a cause in the control plane keeps from working. It is zero for etcd's own causes.
+type Blockage struct {
+	Layer Layer
+	// Stops lists the programs on the node that cannot work, or will not after a restart.
+	Stops []string
+	// BlocksEtcd says that etcd cannot be started, stopped or repaired on the node until this is fixed.
+	BlocksEtcd bool
+	// HidesData says that etcd does not open the member's data, so that the data seems lost.
+	HidesData bool
 }
 
 // CauseRef names a cause of the same list. Where several have that ID and node, it means the first.

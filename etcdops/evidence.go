@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/controlplane"
 )
 
 // EvidenceSource says where evidence is from: a kind of text (log, peers, etcdctl, unit), a kind of fact (env, disk,
@@ -48,4 +49,25 @@ func (c *Cause) Quote(e Evidence) {
 	if !slices.ContainsFunc(c.Evidence, e.IsAt) {
 		c.Evidence = append(c.Evidence, e)
 	}
+}
+
+// Cite adds a text from the node of a cause to its evidence.
+func (c *Cause) Cite(source EvidenceSource, text string) *Cause {
+	c.Evidence = append(c.Evidence, Evidence{Source: source, Node: c.Node, Text: text})
+	return c
+}
+
+// CiteWords is Cite for evidence in our own words, which screens translate. Its text, which scripts read, is English.
+func (c *Cause) CiteWords(source EvidenceSource, words msg.Msg) *Cause {
+	c.Evidence = append(c.Evidence, Evidence{Source: source, Node: c.Node, Text: msg.New("en").S(words), Words: &words})
+	return c
+}
+
+// CiteLog adds the last lines of a program's log, the newest first.
+func (c *Cause) CiteLog(program string, log []controlplane.LogLine) *Cause {
+	const most = 2
+	for _, line := range slices.Backward(log[max(0, len(log)-most):]) {
+		c.Cite(EvidenceSource(program), line.Text)
+	}
+	return c
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
-// planeAdviser weighs the findings of the control plane against the verdict on etcd.
+// planeAdviser weighs the causes in the control plane against the verdict on etcd.
 type planeAdviser struct {
 	facts etcdops.Facts
 	seats seatList
@@ -24,45 +24,45 @@ func (p planeAdviser) addControlPlane(v *etcdops.Verdict) {
 	result := planecheck.Check(p.facts, *v, Strangers(p.facts)...)
 	v.Kubernetes, v.Threats = result.Kubernetes, append(v.Threats, result.Threats...)
 	addManifestActions(v, result)
-	findings := result.Findings
-	guardFindings(p.facts, v.Quorum, p.seats, findings)
-	blocking := slices.DeleteFunc(slices.Clone(findings), func(f planecheck.Finding) bool { return !blocksRepair(*v, f) })
-	p.explainMembers(v, findings)
+	plane := result.Causes
+	guardPlaneFixes(p.facts, v.Quorum, p.seats, plane)
+	blocking := slices.DeleteFunc(slices.Clone(plane), func(f etcdops.Cause) bool { return !blocksRepair(*v, f) })
+	p.explainMembers(v, plane)
 	switch {
-	case p.adviseRenewal(v, result.Renewal, findings, blocking):
+	case p.adviseRenewal(v, result.Renewal, plane, blocking):
 	case len(blocking) > 0 && blocking[0].ID == notMounted:
 		// etcd's recommendation stays, because it says whether newer data exists than the directory has.
-		v.Causes = append(listCauses(findings), v.Causes...)
+		v.Causes = slices.Concat(plane, v.Causes)
 	case len(blocking) > 0:
-		v.Causes = append(listCauses(findings), v.Causes...)
+		v.Causes = slices.Concat(plane, v.Causes)
 		v.Recommended, v.Second = recommendFix("plane.rec.first", blocking)
-	case p.needsNothing(*v) && len(findings) > 0:
-		v.Causes = append(listCauses(findings), v.Causes...)
-		v.Recommended, v.Second = recommendFix("plane.rec.fix", skipReissued(findings))
+	case p.needsNothing(*v) && len(plane) > 0:
+		v.Causes = slices.Concat(plane, v.Causes)
+		v.Recommended, v.Second = recommendFix("plane.rec.fix", skipReissued(plane))
 	case p.needsNothing(*v) && v.Kubernetes.State == etcdops.KubernetesDown:
 		v.Recommended = etcdops.Recommendation{Procedure: nodeops.ProcedureFixCause, Why: msg.M("plane.rec.unexplained")}
 	case p.needsNothing(*v) && v.Quorum.Healthy < v.Quorum.Needed:
 		// Members that were not seen keep the quorum, so they are alive, and none is to be removed.
 		v.Recommended.Why = msg.M("plane.rec.partial")
 	default:
-		v.Causes = append(v.Causes, listCauses(deferToRenew(v.Recommended, findings))...)
+		v.Causes = append(v.Causes, deferToRenew(v.Recommended, plane)...)
 	}
 	v.Causes = append(v.Causes, result.Consequences...)
 	v.Headline = headlineWithClaims(p.facts, *v)
 	// The usual headline of a replaced cluster says to restore.
-	if v.State == etcdops.ClusterReplaced && slices.ContainsFunc(findings, func(f planecheck.Finding) bool { return f.HidesData }) {
+	if v.State == etcdops.ClusterReplaced && slices.ContainsFunc(plane, func(f etcdops.Cause) bool { return f.HidesData }) {
 		v.Headline = msg.M("plane.head.data-hidden")
 	}
 	doubtLostQuorum(v, blocking)
 }
 
 // skipReissued leaves out the certificates that renew will replace, where it waits for a fix that can run now.
-func skipReissued(findings []planecheck.Finding) []planecheck.Finding {
-	others := slices.DeleteFunc(slices.Clone(findings), func(f planecheck.Finding) bool { return f.Reissued })
+func skipReissued(plane []etcdops.Cause) []etcdops.Cause {
+	others := slices.DeleteFunc(slices.Clone(plane), func(f etcdops.Cause) bool { return f.Reissued })
 	if len(others) > 0 && len(others[0].Actions) > 0 {
 		return others
 	}
-	return findings
+	return plane
 }
 
 // addManifestActions gives the cause for a missing manifest of etcd the actions that replace it.
@@ -76,8 +76,8 @@ func addManifestActions(v *etcdops.Verdict, result planecheck.Result) {
 
 // doubtLostQuorum withdraws a lost quorum where the members are only asked at a wrong address: an API server has just read
 // through a quorum. The guards keep the count of the members that answered.
-func doubtLostQuorum(v *etcdops.Verdict, blocking []planecheck.Finding) {
-	misdirected := slices.ContainsFunc(blocking, func(f planecheck.Finding) bool { return f.ID == "endpoint-wrong" })
+func doubtLostQuorum(v *etcdops.Verdict, blocking []etcdops.Cause) {
+	misdirected := slices.ContainsFunc(blocking, func(f etcdops.Cause) bool { return f.ID == "endpoint-wrong" })
 	reads := slices.ContainsFunc(v.Kubernetes.Nodes, func(n etcdops.KubernetesNode) bool { return n.API == etcdops.ClaimWorking })
 	if (v.State == etcdops.ClusterQuorumLost || v.State == etcdops.ClusterUnknown && !v.Quorum.Holds) && misdirected && reads {
 		v.State, v.NoWritesSince, v.Headline = etcdops.ClusterUnknown, time.Time{}, msg.M("plane.head.misdirected")
@@ -99,27 +99,27 @@ var (
 	followsFromDataDir = []string{"already-bootstrapped", "raft-lost-log", "cluster-id-mismatch", "initial-cluster-mismatch"}
 )
 
-func followsFromFinding(c etcdops.Cause, f planecheck.Finding) bool {
-	return c.Node == f.Node && slices.Contains(followsFromConfig, c.ID) ||
-		f.HidesData && (c.Node == f.Node && c.Data || (c.Node == f.Node || c.Node == "") && slices.Contains(followsFromDataDir, c.ID))
+func followsFromPlane(c, root etcdops.Cause) bool {
+	return c.Node == root.Node && slices.Contains(followsFromConfig, c.ID) ||
+		root.HidesData && (c.Node == root.Node && c.Data || (c.Node == root.Node || c.Node == "") && slices.Contains(followsFromDataDir, c.ID))
 }
 
-// explainMembers puts etcd's causes below the findings that block etcd, or that say which of its URLs is wrong.
-func (p planeAdviser) explainMembers(v *etcdops.Verdict, findings []planecheck.Finding) {
-	for i, f := range findings {
-		if f.ID == notMounted { // It comes back among the findings.
+// explainMembers puts etcd's causes below those in the control plane that block etcd, or that say which of its URLs is wrong.
+func (p planeAdviser) explainMembers(v *etcdops.Verdict, plane []etcdops.Cause) {
+	for i, f := range plane {
+		if f.ID == notMounted { // It comes back among those of the control plane.
 			v.Causes = slices.DeleteFunc(v.Causes, func(c etcdops.Cause) bool { return c.Ref() == f.Ref() })
 		}
 		n, _ := p.facts.NodeByName(f.Node)
 		if f.BlocksEtcd || f.ID == "endpoint-wrong" && n.Endpoint.AdvertisedError != "" {
-			findings[i].Outside = p.explainMember(v, f) || f.Outside
+			plane[i].Outside = p.explainMember(v, f) || f.Outside
 		}
 	}
 }
 
-// explainMember puts the causes of a node's member below the finding that keeps it from working, and reports whether
-// the member is down. Those that only say that it does not run are dropped.
-func (p planeAdviser) explainMember(v *etcdops.Verdict, f planecheck.Finding) bool {
+// explainMember puts the causes of a node's member below the one in the control plane that keeps it from working, and
+// reports whether the member is down. Those that only say that it does not run are dropped.
+func (p planeAdviser) explainMember(v *etcdops.Verdict, f etcdops.Cause) bool {
 	n, _ := p.facts.NodeByName(f.Node)
 	if !n.Endpoint.Answers {
 		v.Causes = slices.DeleteFunc(v.Causes, func(c etcdops.Cause) bool { return c.Node == f.Node && isSymptom(c) })
@@ -127,30 +127,22 @@ func (p planeAdviser) explainMember(v *etcdops.Verdict, f planecheck.Finding) bo
 	for i, c := range v.Causes {
 		// A pod without its image counts as starting, so linkCauses would not take its vote for missing.
 		costsVote := c.ID == causeQuorumLost && len(n.Running) == 0
-		if (followsFromFinding(c, f) || costsVote) && c.IsRoot() && slices.Contains(f.Stops, controlplane.Etcd) {
+		if (followsFromPlane(c, f) || costsVote) && c.IsRoot() && slices.Contains(f.Stops, controlplane.Etcd) {
 			v.Causes[i].ExplainedBy = f.Ref()
 		}
 	}
 	return !n.Endpoint.Answers
 }
 
-func listCauses(findings []planecheck.Finding) []etcdops.Cause {
-	causes := make([]etcdops.Cause, len(findings))
-	for i, f := range findings {
-		causes[i] = f.Cause
-	}
-	return causes
-}
-
 // deferToRenew withholds the commands for expired certificates while the procedure renew comes first: it changes which
 // of them are left.
-func deferToRenew(r etcdops.Recommendation, findings []planecheck.Finding) []planecheck.Finding {
-	for i, f := range findings {
+func deferToRenew(r etcdops.Recommendation, plane []etcdops.Cause) []etcdops.Cause {
+	for i, f := range plane {
 		if r.Procedure == nodeops.ProcedureRenew && f.ID == "kube-cert-expired" && len(f.Commands) > 0 {
-			findings[i].ReplaceFix(msg.M("plane.after-renew"))
+			plane[i].Withdraw(msg.M("plane.after-renew"))
 		}
 	}
-	return findings
+	return plane
 }
 
 // isSymptom reports whether a cause only says that etcd does not run, which a broken layer below it explains.
@@ -166,9 +158,9 @@ func isSymptom(c etcdops.Cause) bool {
 	return false
 }
 
-// blocksRepair reports whether a finding must be fixed before etcd can come back or be repaired. A full disk comes
+// blocksRepair reports whether a cause in the control plane must be fixed before etcd can come back or be repaired. A full disk comes
 // before it: that is a reason for the kubelet and the runtime to fail.
-func blocksRepair(v etcdops.Verdict, f planecheck.Finding) bool {
+func blocksRepair(v etcdops.Verdict, f etcdops.Cause) bool {
 	r := v.Recommended
 	if !f.BlocksEtcd || causeList(v.Causes).has(f.Node, "disk-full") {
 		return false
@@ -193,10 +185,10 @@ func (p planeAdviser) needsNothing(v etcdops.Verdict) bool {
 	}
 }
 
-// recommendFix returns the recommendation for findings, and the line that names the first that is more than a suspicion.
-func recommendFix(words string, findings []planecheck.Finding) (etcdops.Recommendation, msg.Msg) {
-	at := slices.IndexFunc(findings, func(f planecheck.Finding) bool { return f.Confidence != etcdops.Possible })
-	first := findings[max(at, 0)]
+// recommendFix returns the recommendation for causes in the control plane, and the line that names the first that is more than a suspicion.
+func recommendFix(words string, plane []etcdops.Cause) (etcdops.Recommendation, msg.Msg) {
+	at := slices.IndexFunc(plane, func(f etcdops.Cause) bool { return f.Confidence != etcdops.Possible })
+	first := plane[max(at, 0)]
 	if first.Node == "" {
 		return etcdops.Recommendation{Procedure: nodeops.ProcedureFixCause, Why: msg.M("plane.rec.fix-cluster", "cause", first.Title)},
 			msg.M("plane.second-cluster", "cause", first.Title)
@@ -208,7 +200,7 @@ func recommendFix(words string, findings []planecheck.Finding) (etcdops.Recommen
 	// A title names the file or the component, so only equal titles are the same fault.
 	en := msg.New("en")
 	var nodes []string
-	for _, f := range findings {
+	for _, f := range plane {
 		if en.S(f.Title) == en.S(first.Title) && f.ID == first.ID && !slices.Contains(nodes, f.Node) {
 			nodes = append(nodes, f.Node)
 		}
@@ -246,18 +238,18 @@ func headlineWithClaims(f etcdops.Facts, v etcdops.Verdict) msg.Msg {
 const writesUnverified = "plane.writes.unknown"
 
 // adviseRenewal decides the recommendation where certificates are the next thing to fix on kubeadm, and reports whether
-// it did. blocking are the findings that keep etcd down.
-func (p planeAdviser) adviseRenewal(v *etcdops.Verdict, renewal planecheck.Renewal, findings, blocking []planecheck.Finding) bool {
-	expired := slices.DeleteFunc(slices.Clone(findings), isOtherThanCert)
-	if renewal.Count-renewal.Copies+len(expired) == 0 || !p.certsComeNext(*v, findings, blocking) {
+// it did. blocking are the causes that keep etcd down.
+func (p planeAdviser) adviseRenewal(v *etcdops.Verdict, renewal planecheck.Renewal, plane, blocking []etcdops.Cause) bool {
+	expired := slices.DeleteFunc(slices.Clone(plane), isOtherThanCert)
+	if renewal.Count-renewal.Copies+len(expired) == 0 || !p.certsComeNext(*v, plane, blocking) {
 		return false
 	}
 	if !renewal.Refusal.Zero() {
-		// A finding without commands has the steps for the CA's owner. Renewing etcd's certificates first would be half a repair.
-		if !slices.ContainsFunc(expired, func(f planecheck.Finding) bool { return len(f.Commands) == 0 }) {
+		// A cause without commands has the steps for the CA's owner. Renewing etcd's certificates first would be half a repair.
+		if !slices.ContainsFunc(expired, func(f etcdops.Cause) bool { return len(f.Commands) == 0 }) {
 			return false
 		}
-		v.Causes = append(listCauses(findings), v.Causes...)
+		v.Causes = slices.Concat(plane, v.Causes)
 		v.Recommended, v.Second = recommendFix("plane.rec.fix", expired)
 		return true
 	}
@@ -268,18 +260,18 @@ func (p planeAdviser) adviseRenewal(v *etcdops.Verdict, renewal planecheck.Renew
 	if len(expired) > 0 {
 		_, v.Second = recommendFix("plane.rec.fix", expired)
 	}
-	for i, f := range findings {
+	for i, f := range plane {
 		if !isOtherThanCert(f) {
-			findings[i].ReplaceFix(msg.M("kubecerts.do.renew"))
+			plane[i].Withdraw(msg.M("kubecerts.do.renew"))
 		}
 	}
-	v.Causes = append(listCauses(findings), v.Causes...)
+	v.Causes = slices.Concat(plane, v.Causes)
 	v.Recommended = r
 	return true
 }
 
-// recommendRenewal returns one renewal for etcd's certificates and Kubernetes'. fixed are the findings that it ends.
-func (p planeAdviser) recommendRenewal(forEtcd etcdops.Recommendation, renewal planecheck.Renewal, fixed []planecheck.Finding) etcdops.Recommendation {
+// recommendRenewal returns one renewal for etcd's certificates and Kubernetes'. fixed are the causes that it ends.
+func (p planeAdviser) recommendRenewal(forEtcd etcdops.Recommendation, renewal planecheck.Renewal, fixed []etcdops.Cause) etcdops.Recommendation {
 	wanted := slices.Concat(renewal.NodeNames(), listExpiring(p.facts))
 	if forEtcd.Procedure == nodeops.ProcedureRenew {
 		wanted = append(wanted, forEtcd.Nodes...)
@@ -292,7 +284,7 @@ func (p planeAdviser) recommendRenewal(forEtcd etcdops.Recommendation, renewal p
 	nodes := slices.DeleteFunc(listNodeNames(p.facts), func(node string) bool { return !slices.Contains(wanted, node) })
 	why := "kubecerts.rec.soon"
 	switch {
-	case slices.ContainsFunc(fixed, func(f planecheck.Finding) bool { return f.Reissued }), !pki.PlanRepair(p.facts, nodes).IsEmpty():
+	case slices.ContainsFunc(fixed, func(f etcdops.Cause) bool { return f.Reissued }), !pki.PlanRepair(p.facts, nodes).IsEmpty():
 		why = "diagnosis.rec.reissue"
 	case len(fixed) > 0 || len(listExpired(p.facts)) > 0:
 		why = "kubecerts.rec.expired"
@@ -300,22 +292,22 @@ func (p planeAdviser) recommendRenewal(forEtcd etcdops.Recommendation, renewal p
 	return etcdops.Recommendation{Procedure: nodeops.ProcedureRenew, Nodes: nodes, Why: msg.M(why, "nodes", nodes)}
 }
 
-func isOtherThanCert(f planecheck.Finding) bool { return !f.Renewable }
+func isOtherThanCert(f etcdops.Cause) bool { return !f.Renewable }
 
-func mayFollowFromCert(f planecheck.Finding) bool {
+func mayFollowFromCert(f etcdops.Cause) bool {
 	return f.Layer == etcdops.LayerLoadBalancer || f.ID == string(f.Layer)+"-down" && f.Confidence != etcdops.Certain
 }
 
 // certsComeNext reports whether no other fault must be fixed before a renewal. A renewal restarts the control plane,
 // which must be able to start again, and waits for the members of its nodes.
-func (p planeAdviser) certsComeNext(v etcdops.Verdict, findings, blocking []planecheck.Finding) bool {
-	hasExpired := slices.ContainsFunc(findings, func(f planecheck.Finding) bool { return !isOtherThanCert(f) })
-	otherFault := slices.ContainsFunc(findings, func(f planecheck.Finding) bool {
-		// A finding without a node is an object in the cluster, which keeps no component from starting.
+func (p planeAdviser) certsComeNext(v etcdops.Verdict, plane, blocking []etcdops.Cause) bool {
+	hasExpired := slices.ContainsFunc(plane, func(f etcdops.Cause) bool { return !isOtherThanCert(f) })
+	otherFault := slices.ContainsFunc(plane, func(f etcdops.Cause) bool {
+		// A cause without a node is an object in the cluster, which keeps no component from starting.
 		return isOtherThanCert(f) && f.Node != "" && !(hasExpired && mayFollowFromCert(f))
 	})
 	// Whether new certificates bring a member back has been decided with etcd's causes.
-	staysDown := func(f planecheck.Finding) bool {
+	staysDown := func(f etcdops.Cause) bool {
 		return isOtherThanCert(f) || f.Reissued && (v.Recommended.Procedure != nodeops.ProcedureRenew || !slices.Contains(v.Recommended.Nodes, f.Node))
 	}
 	switch {

@@ -6,7 +6,6 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
-	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
 	"github.com/novatui/novatui/etcdops/diagnosis/fixeffect"
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
@@ -79,15 +78,15 @@ func nameSurvivors(v *etcdops.Verdict) {
 	}
 }
 
-// guardFindings is guardAdvice for the control plane's advice. Nothing there starts etcd by name: the kubelet does, as
+// guardPlaneFixes is guardAdvice for the control plane's advice. Nothing there starts etcd by name: the kubelet does, as
 // soon as the pod's manifest or files are right.
-func guardFindings(f etcdops.Facts, quorum etcdops.Quorum, seats seatList, findings []planecheck.Finding) {
-	for i, finding := range findings {
-		now := describeSituation(f, quorum, seats.find(finding.Node))
-		n, _ := f.NodeByName(finding.Node)
+func guardPlaneFixes(f etcdops.Facts, quorum etcdops.Quorum, seats seatList, plane []etcdops.Cause) {
+	for i, c := range plane {
+		now := describeSituation(f, quorum, seats.find(c.Node))
+		n, _ := f.NodeByName(c.Node)
 		runs := n.Endpoint.Answers || len(n.Running) > 0 && now.BadData
 		var warning msg.Msg
-		switch reason := now.Check(findEffectsOfFix(finding, runs)); {
+		switch reason := now.Check(findEffectsOfFix(c, runs)); {
 		case reason == fixeffect.HasBadData && len(n.Running) > 0:
 			warning = msg.M("plane.guard.keep-running")
 		case reason == fixeffect.HasBadData:
@@ -97,25 +96,31 @@ func guardFindings(f etcdops.Facts, quorum etcdops.Quorum, seats seatList, findi
 		default:
 			continue
 		}
-		findings[i].ReplaceFix(append([]msg.Msg{warning}, finding.Do...)...)
+		plane[i].Withdraw(append([]msg.Msg{warning}, c.Do...)...)
 	}
 }
 
-// findEffectsOfFix returns what the fix of a finding does to etcd that it does not do now.
-func findEffectsOfFix(finding planecheck.Finding, runs bool) (e fixeffect.Effect) {
-	for _, a := range finding.Actions {
+// findEffectsOfFix returns what the fix of a cause does to etcd that it does not do now.
+func findEffectsOfFix(c etcdops.Cause, runs bool) (e fixeffect.Effect) {
+	for _, a := range c.Actions {
 		e |= a.Effects()
 	}
 	switch {
-	case finding.StartsEtcdOnceFixed(runs):
-		if finding.Layer == etcdops.LayerManifest { // An edit by hand has no action.
+	case startsEtcdOnceFixed(c, runs):
+		if c.Layer == etcdops.LayerManifest { // An edit by hand has no action.
 			e |= fixeffect.RestartsEtcd
 		}
 		return e | fixeffect.LetsEtcdStart
-	case slices.Contains(finding.Stops, controlplane.Etcd), finding.HidesData, e.Has(fixeffect.StopsEtcd):
+	case slices.Contains(c.Stops, controlplane.Etcd), c.HidesData, e.Has(fixeffect.StopsEtcd):
 		return fixeffect.None // etcd stays down, or gets other data than was probed.
 	}
 	return e & fixeffect.RestartsEtcd // The fault is not what keeps etcd from starting.
+}
+
+// startsEtcdOnceFixed reports whether a fix lets the kubelet start or restart etcd on the data that was probed. A second
+// manifest does not keep etcd from starting, but its removal restarts one that runs.
+func startsEtcdOnceFixed(c etcdops.Cause, runs bool) bool {
+	return slices.Contains(c.Stops, controlplane.Etcd) && !c.HidesData && (runs || c.ID != "manifest-duplicate")
 }
 
 // mayRestart reports whether anything may tell the operator to restart a member.

@@ -7,7 +7,6 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane/action"
-	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 )
 
@@ -61,10 +60,10 @@ func TestAdviceIsGuardedByItsEffects(t *testing.T) {
 		cause := etcdops.Cause{
 			Node: "master-1", Do: []msg.Msg{msg.M("diagnosis.do.mend-first")}, Actions: []action.Action{{Kind: action.RestartPod, Name: "etcd"}},
 		}
-		v, findings := etcdops.Verdict{Causes: []etcdops.Cause{cause}}, []planecheck.Finding{{Cause: cause}}
+		v, plane := etcdops.Verdict{Causes: []etcdops.Cause{cause}}, []etcdops.Cause{cause}
 		guardAdvice(view, seats, &v)
-		guardFindings(f, view.quorum, seats, findings)
-		if restarts, removes := len(findings[0].Actions) > 0, len(v.Causes[0].Do) > 0; restarts != want.restarts || removes != want.removes {
+		guardPlaneFixes(f, view.quorum, seats, plane)
+		if restarts, removes := len(plane[0].Actions) > 0, len(v.Causes[0].Do) > 0; restarts != want.restarts || removes != want.removes {
 			t.Errorf("%d members down: restarts %v, removes %v, want %+v", down, restarts, removes, want)
 		}
 	}

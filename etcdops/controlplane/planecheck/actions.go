@@ -5,44 +5,18 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/action"
 	"github.com/novatui/novatui/etcdops/nodeops"
-	"github.com/novatui/novatui/internal/sideeffect"
 	"github.com/novatui/novatui/remote"
 )
 
-// act adds actions to a finding's fix.
-func (f *Finding) act(actions ...action.Action) *Finding {
-	f.Actions = append(f.Actions, actions...)
-	return f
-}
-
-// declare gives the finding's last change of a file side effects.
-func (f *Finding) declare(effects ...sideeffect.Effect) {
-	for i, a := range slices.Backward(f.Actions) {
-		if a.ChangesFile() {
-			f.Actions[i].SideEffects = append(a.SideEffects, effects...)
-			return
-		}
-	}
-}
-
-// advise adds lines that only a person runs. The fix is then theirs as a whole, with the actions that it has so far.
-func (f *Finding) advise(lines ...string) *Finding {
-	f.byHand = append(f.byHand, lines...)
-	return f
-}
-
-// ReplaceFix withdraws the finding's commands and actions, and gives it other advice.
-func (f *Finding) ReplaceFix(do ...msg.Msg) { f.Commands, f.Actions, f.Do = nil, nil, do }
-
-// renderCommands gives each finding the commands that its actions stand for.
+// renderCommands gives each cause the commands that its actions stand for, ahead of those that it has. Only a person
+// runs the latter, so a fix that has any is left to that person as a whole.
 func (n *node) renderCommands() {
-	for i := range n.findings {
-		f := &n.findings[i]
+	for i := range n.causes {
+		f := &n.causes[i]
 		f.Actions = n.stopOldPods(f.Actions)
 		var lines []string
 		needsPlan := false
@@ -55,10 +29,11 @@ func (n *node) renderCommands() {
 			f.Commands = FormatPlanCommand(n.Name)
 			continue
 		}
-		for _, line := range append(lines, f.byHand...) {
-			f.Commands = append(f.Commands, etcdops.FixCommand{Node: n.Name, Line: line})
-		}
-		if len(f.byHand) > 0 {
+		byHand := f.Commands
+		f.Commands = nil
+		f.AddCommands(lines...)
+		f.Commands = append(f.Commands, byHand...)
+		if len(byHand) > 0 {
 			f.Actions = nil
 		}
 	}
@@ -112,7 +87,7 @@ func (n *node) reportStopped(layer etcdops.Layer, id, words string, u controlpla
 	if start.Unmasks() {
 		words = "unit-masked"
 	}
-	n.reportSupervisor(layer, id, words, "unit", start.Name).citeWords("unit", describeUnit(u)).act(start)
+	n.reportSupervisor(layer, id, words, "unit", start.Name).CiteWords("unit", describeUnit(u)).Act(start)
 }
 
 func restartPods(names ...string) action.Action {

@@ -34,13 +34,13 @@ func (n *node) checkBalancer() {
 		return
 	}
 	f := n.report(layer, "load-balancer-down", "balancer", "endpoint", n.Endpoint,
-		"config", remote.Quote(n.path("/etc/kubernetes/admin.conf")), "server", remote.Quote(n.LocalServer())).cite("endpoint", describeReply(n.Balancer))
+		"config", remote.Quote(n.path("/etc/kubernetes/admin.conf")), "server", remote.Quote(n.LocalServer())).Cite("endpoint", describeReply(n.Balancer))
 	if n.cluster.anyNode((*node).mayFailClients) {
 		f.Confidence, f.Symptom = etcdops.Likely, true // It may only lead to the API server that is down.
 	}
 	for _, unit := range n.Details.Balancers {
 		if isEnabledAndDown(unit) {
-			f.citeWords("unit", describeUnit(unit)).act(startUnit(unit))
+			f.CiteWords("unit", describeUnit(unit)).Act(startUnit(unit))
 		}
 	}
 }

@@ -46,8 +46,8 @@ func (n *node) findExpired(file string) (controlplane.Cert, bool) {
 	return c, ok && n.cluster.facts.Expired(n.host, nodeops.CertFacts{NotAfter: c.NotAfter})
 }
 
-func (f *Finding) citeCert(c controlplane.Cert) *Finding {
-	return f.citeWords("certs", msg.M("evidence.expired", "path", c.Path, "time", c.NotAfter.Format(time.RFC3339)))
+func describeExpiry(c controlplane.Cert) msg.Msg {
+	return msg.M("evidence.expired", "path", c.Path, "time", c.NotAfter.Format(time.RFC3339))
 }
 
 // hasKubeadmCerts reports whether the node's control plane uses certificates in kubeadm's layout.
@@ -74,15 +74,15 @@ func (n certCheck) checkCerts() {
 	if slices.Contains(n.cluster.invariants.Verified, n.Name) {
 		n.layers[etcdops.LayerCertificates] = etcdops.ClaimWorking
 	}
-	first := len(n.findings)
+	first := len(n.causes)
 	if ca, expired := n.findExpiredCA(); expired {
-		n.report(etcdops.LayerCertificates, "kube-cert-expired", "ca-expired", "path", ca.Path).citeCert(ca).Stops = allComponents
+		n.report(etcdops.LayerCertificates, "kube-cert-expired", "ca-expired", "path", ca.Path).CiteWords("certs", describeExpiry(ca)).Stops = allComponents
 	} else {
 		n.checkLeafCerts()
 		n.checkKubeletCert()
 	}
-	for i := first; i < len(n.findings); i++ {
-		n.findings[i].Renewable = true
+	for i := first; i < len(n.causes); i++ {
+		n.causes[i].Renewable = true
 	}
 }
 
@@ -126,7 +126,7 @@ func (n certCheck) checkLeafCerts() {
 	}
 	f := n.report(etcdops.LayerCertificates, "kube-cert-expired", "certs-expired", "names", names)
 	for _, c := range expired {
-		f.citeCert(c)
+		f.CiteWords("certs", describeExpiry(c))
 	}
 	f.Stops = stopped
 	if steps := n.explainNoSigner(names...); !steps.Zero() {
@@ -134,14 +134,14 @@ func (n certCheck) checkLeafCerts() {
 		return
 	}
 	dir := n.path("/etc/kubernetes")
-	f.advise("cp -a " + remote.Quote(dir) + " " + remote.Quote(n.backupOf(dir)))
+	f.AddCommands("cp -a " + remote.Quote(dir) + " " + remote.Quote(n.backupOf(dir)))
 	// Without a kubeconfig kubeadm does not wait for an API server that is down. It takes all names from the old certificate.
-	f.advise("for c in " + strings.Join(names, " ") + `; do kubeadm certs renew "$c" --kubeconfig /dev/null; done`)
+	f.AddCommands("for c in " + strings.Join(names, " ") + `; do kubeadm certs renew "$c" --kubeconfig /dev/null; done`)
 	if line, stale := n.refreshHomeCopy(); stale {
-		f.advise(line)
+		f.AddCommands(line)
 	}
 	if len(readers) > 0 {
-		f.advise(restartPods(readers...).FormatLines("")...).advise(restartKubelet.FormatLines("")...)
+		f.AddCommands(restartPods(readers...).FormatLines("")...).AddCommands(restartKubelet.FormatLines("")...)
 	}
 }
 
@@ -172,8 +172,8 @@ func (n certCheck) checkKubeletCert() {
 	if n.Kubelet.Down() {
 		report = n.reportSupervisor
 	}
-	f := report(etcdops.LayerCertificates, "kubelet-cert-expired", "kubelet-cert").citeCert(c).
-		citeLog("kubelet", grep(n.Details.KubeletLog, "expired", "bootstrap kubeconfig"))
+	f := report(etcdops.LayerCertificates, "kubelet-cert-expired", "kubelet-cert").CiteWords("certs", describeExpiry(c)).
+		CiteLog("kubelet", grep(n.Details.KubeletLog, "expired", "bootstrap kubeconfig"))
 	if steps := n.explainNoSigner(kubelet); !steps.Zero() {
 		f.Do = append(f.Do, steps)
 		return
@@ -184,7 +184,7 @@ func (n certCheck) checkKubeletCert() {
 		return
 	}
 	// Without a configuration kubeadm asks the internet for the newest version of Kubernetes.
-	f.advise("(umask 077; kubeadm config print init-defaults | kubeadm kubeconfig user --config /dev/stdin --org system:nodes --client-name " + remote.Quote(c.Subject) + " --validity-period 24h | sed " +
+	f.AddCommands("(umask 077; kubeadm config print init-defaults | kubeadm kubeconfig user --config /dev/stdin --org system:nodes --client-name " + remote.Quote(c.Subject) + " --validity-period 24h | sed " +
 		remote.Quote("s#server: .*#server: "+config.Server+"#") + " > " + remote.Quote(n.path("/etc/kubernetes/bootstrap-kubelet.conf")) + ")").
-		advise(restartKubelet.FormatLines("")...)
+		AddCommands(restartKubelet.FormatLines("")...)
 }

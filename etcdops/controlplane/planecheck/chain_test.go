@@ -161,7 +161,7 @@ func TestFixDoesNotRestartAMemberThatMustKeepRunning(t *testing.T) {
 func TestKubeletIsNotStartedOverAnotherHistory(t *testing.T) {
 	s := newScene(t)
 	s.failKubelet()
-	commands := planecheck.Check(*s.Facts, etcdops.Verdict{}, "kube1").Findings[0].Commands
+	commands := planecheck.Check(*s.Facts, etcdops.Verdict{}, "kube1").Causes[0].Commands
 	if len(commands) == 0 || !strings.HasPrefix(commands[0].Line, "mv -n /etc/kubernetes/manifests/etcd.yaml ") {
 		t.Errorf("got %+v", commands)
 	}

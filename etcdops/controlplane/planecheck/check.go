@@ -18,35 +18,11 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
-// Finding is a cause in the control plane.
-type Finding struct {
-	etcdops.Cause
-	Layer etcdops.Layer
-	// BlocksEtcd says that etcd cannot be started, stopped or repaired on the node until this is fixed.
-	BlocksEtcd bool
-	// Stops lists the programs on the node that cannot work, or will not after a restart.
-	Stops []string
-	// HidesData says that etcd does not open the member's data, so that the data seems lost.
-	HidesData bool
-	// Renewable says that the procedure renew fixes it.
-	Renewable bool
-	// Reissued says that it does so by replacing a file that is missing or wrong, and not one that has expired.
-	Reissued bool
-
-	byHand []string
-}
-
-// StartsEtcdOnceFixed reports whether the fix lets the kubelet start or restart etcd on the data that was probed. A
-// second manifest does not keep etcd from starting, but its removal restarts one that runs.
-func (f *Finding) StartsEtcdOnceFixed(runs bool) bool {
-	return slices.Contains(f.Stops, controlplane.Etcd) && !f.HidesData && (runs || f.ID != "manifest-duplicate")
-}
-
-// Result holds the claims about Kubernetes and the findings, lowest layer first.
+// Result holds the claims about Kubernetes and the causes, lowest layer first.
 type Result struct {
 	Kubernetes etcdops.KubernetesVerdict
-	Findings   []Finding
-	// Consequences are the components that fail because of a finding.
+	Causes     []etcdops.Cause
+	// Consequences are the components that fail because of one of Causes.
 	Consequences []etcdops.Cause
 	// Threats are the warnings, such as those about certificates that expire soon.
 	Threats []msg.Msg
@@ -67,16 +43,16 @@ func Check(f etcdops.Facts, v etcdops.Verdict, keepDown ...string) Result {
 		n.fixHomeCopyToo()
 		n.renderCommands()
 		r.EtcdManifests[n.Name] = n.etcdManifest
-		r.Findings, r.Consequences = append(r.Findings, n.findings...), append(r.Consequences, n.listConsequences()...)
+		r.Causes, r.Consequences = append(r.Causes, n.causes...), append(r.Consequences, n.listConsequences()...)
 	}
-	r.Findings = append(r.Findings, c.checkRefusal()...)
-	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return rank(a) - rank(b) })
+	r.Causes = append(r.Causes, c.checkRefusal()...)
+	slices.SortStableFunc(r.Causes, func(a, b etcdops.Cause) int { return rank(a) - rank(b) })
 	r.Kubernetes, r.Threats = c.claim(), slices.Concat(c.warnOfExpiry(), c.warnOfStaleCopies(), c.warnOfRenaming(), c.warnOfTimeouts(), c.warnOfStaleLeases())
 	return r
 }
 
 // rank puts causes before symptoms, and lower layers before higher ones.
-func rank(f Finding) int {
+func rank(f etcdops.Cause) int {
 	layers := etcdops.Layers()
 	if f.Symptom {
 		return len(layers) + slices.Index(layers, f.Layer)
@@ -128,21 +104,21 @@ func (c *cluster) operated() bool { return c.facts.Platform().Traits().Operated 
 // node is the evaluation of one node. It answers what the layers ask of each other, and each layer has a type that embeds it.
 type node struct {
 	controlplane.Node
-	cluster  *cluster
-	host     nodeops.NodeFacts
-	probed   bool
-	layers   map[etcdops.Layer]etcdops.Claim
-	findings []Finding
+	cluster *cluster
+	host    nodeops.NodeFacts
+	probed  bool
+	layers  map[etcdops.Layer]etcdops.Claim
+	causes  []etcdops.Cause
 	// etcdManifest is the node's entry in Result.EtcdManifests.
 	etcdManifest []action.Action
 }
 
-// findStopping returns the first finding that keeps a program from working.
-func (n *node) findStopping(program string) (Finding, bool) {
-	if at := slices.IndexFunc(n.findings, func(f Finding) bool { return slices.Contains(f.Stops, program) }); at >= 0 {
-		return n.findings[at], true
+// findStopping returns the first cause that keeps a program from working.
+func (n *node) findStopping(program string) (etcdops.Cause, bool) {
+	if at := slices.IndexFunc(n.causes, func(f etcdops.Cause) bool { return slices.Contains(f.Stops, program) }); at >= 0 {
+		return n.causes[at], true
 	}
-	return Finding{}, false
+	return etcdops.Cause{}, false
 }
 
 func (n *node) isStopped(program string) bool {
@@ -151,7 +127,7 @@ func (n *node) isStopped(program string) bool {
 }
 
 // stop records the programs that a wrong file or setting keeps from working. A member that serves is not blocked by it yet.
-func (n *node) stop(f *Finding, programs ...string) {
+func (n *node) stop(f *etcdops.Cause, programs ...string) {
 	f.Stops = slices.Concat(f.Stops, programs)
 	member, _ := n.cluster.verdict.MemberOn(n.Name)
 	f.BlocksEtcd = f.BlocksEtcd || slices.Contains(programs, controlplane.Etcd) && !member.Healthy && !n.cluster.hasTwoClusters()
@@ -212,41 +188,20 @@ func (n *node) runsStaticPods() bool {
 
 func (n *node) etcdIsPod() bool { return n.host.Service.Pod() && !n.host.Service.Missing }
 
-// report adds a finding. words names its texts in the catalogue: plane.WORDS.title, .why and, if it exists, .do.
+// report adds a cause. words names its texts in the catalogue: plane.WORDS.title, .why and, if it exists, .do.
 // The result is valid until the next report.
-func (n *node) report(layer etcdops.Layer, id, words string, args ...any) *Finding {
+func (n *node) report(layer etcdops.Layer, id, words string, args ...any) *etcdops.Cause {
 	args = append(args, "node", n.Name)
-	f := Finding{Layer: layer, Cause: etcdops.Cause{
-		ID: id, Node: n.Name, Confidence: etcdops.Certain,
+	f := etcdops.Cause{
+		Layer: layer, ID: id, Node: n.Name, Confidence: etcdops.Certain,
 		Title: msg.M("plane."+words+".title", args...), Why: msg.M("plane."+words+".why", args...),
-	}}
+	}
 	if do := "plane." + words + ".do"; msg.Known(do) {
 		f.Do = []msg.Msg{msg.M(do, args...)}
 	}
 	n.layers[layer] = etcdops.ClaimFailing
-	n.findings = append(n.findings, f)
-	return &n.findings[len(n.findings)-1]
-}
-
-func (f *Finding) cite(source, text string) *Finding {
-	f.Evidence = append(f.Evidence, etcdops.Evidence{Source: etcdops.EvidenceSource(source), Node: f.Node, Text: text})
-	return f
-}
-
-// citeWords is cite for evidence in our own words, which screens translate. Its text, which scripts read, is English.
-func (f *Finding) citeWords(source string, words msg.Msg) *Finding {
-	f.cite(source, msg.New("en").S(words))
-	f.Evidence[len(f.Evidence)-1].Words = &words
-	return f
-}
-
-// citeLog adds the last lines of a log, the newest first.
-func (f *Finding) citeLog(source string, log []controlplane.LogLine) *Finding {
-	const most = 2
-	for i := len(log) - 1; i >= max(0, len(log)-most); i-- {
-		f.cite(source, log[i].Text)
-	}
-	return f
+	n.causes = append(n.causes, f)
+	return &n.causes[len(n.causes)-1]
 }
 
 // grep returns the lines of a log that contain any of the texts.

@@ -47,7 +47,7 @@ func (c *cluster) claim() etcdops.KubernetesVerdict {
 // findBrokenLayer returns the lowest broken layer. A kubelet that fails over its certificate is broken by that.
 func (n *node) findBrokenLayer() etcdops.Layer {
 	for _, l := range etcdops.Layers() {
-		own := slices.ContainsFunc(n.findings, func(f Finding) bool { return f.Layer == l })
+		own := slices.ContainsFunc(n.causes, func(f etcdops.Cause) bool { return f.Layer == l })
 		if n.layers[l] == etcdops.ClaimFailing && (own || l != etcdops.LayerKubelet) {
 			return l
 		}

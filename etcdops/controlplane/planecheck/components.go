@@ -70,10 +70,10 @@ func (n componentCheck) checkAPIServer() {
 		return
 	}
 	if !inPlace {
-		n.report(layer, "apiserver-down", "not-ready").cite("api", describeReply(failure)).Symptom = true
+		n.report(layer, "apiserver-down", "not-ready").Cite("api", describeReply(failure)).Symptom = true
 		return
 	}
-	n.reportComponent(name).cite("api", describeReply(failure))
+	n.reportComponent(name).Cite("api", describeReply(failure))
 }
 
 // waitsForEtcd reports whether etcd explains a failing API server: the cluster does not serve, or the members that this
@@ -135,16 +135,16 @@ func (n componentCheck) checkEtcdServers() bool {
 	}
 	f := n.report(etcdops.LayerAPIServer, "apiserver-etcd-endpoint", words, "path", m.Path, "line", flag.Line, "urls", urls, "right", right)
 	for _, dial := range dials {
-		f.cite("dial", describeReply(dial))
+		f.Cite("dial", describeReply(dial))
 	}
 	if !isThisEtcd || len(right) == 0 || flag.Line == 0 || slices.ContainsFunc(right, func(url string) bool { return !plainURL.MatchString(url) }) {
 		return true
 	}
 	setting := "--etcd-servers=" + strings.Join(right, ",")
-	f.act(editFile(m.Path, fmt.Sprintf(`%ds#--etcd-servers=[^ "']*#%s#`, flag.Line, setting), "--etcd-servers="+flag.Value, setting), restartKubelet)
+	f.Act(editFile(m.Path, fmt.Sprintf(`%ds#--etcd-servers=[^ "']*#%s#`, flag.Line, setting), "--etcd-servers="+flag.Value, setting), restartKubelet)
 	// Two nodes seldom have the same typo, but do in the middle of such a move.
 	if !isOwn && n.cluster.anyNode(func(peer *node) bool { return peer != n.node && slices.Equal(peer.EtcdServers(), urls) }) {
-		f.declare(sideeffect.New(sideeffect.EtcdServers, n.Name, "etcd-servers", "old", urls, "new", right))
+		f.Declare(sideeffect.New(sideeffect.EtcdServers, n.Name, "etcd-servers", "old", urls, "new", right))
 	}
 	return true
 }

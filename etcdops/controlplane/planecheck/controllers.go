@@ -64,9 +64,9 @@ func (n componentCheck) reportNoLeader(name string) {
 	attempt, _ := n.Attempt(name)
 	lease, _ := n.cluster.facts.ControlPlane.Lease(name)
 	f := n.report(layerOf[name], string(layerOf[name])+"-down", "no-leader", "name", name, "path", m.Path, "silent", len(attempt.Log) == 0).
-		citeLog(name, attempt.Log).citeWords("etcd", msg.M("evidence.lease", "name", name, "age", n.cluster.formatLeaseAge(lease)))
+		CiteLog(name, attempt.Log).CiteWords("etcd", msg.M("evidence.lease", "name", name, "age", n.cluster.formatLeaseAge(lease)))
 	if f.Symptom = true; len(attempt.Log) == 0 {
-		f.act(restartPods(name))
+		f.Act(restartPods(name))
 	}
 	n.citeDifferences(f, m)
 }

@@ -18,7 +18,7 @@ func (n *node) checkDistro(layout *distro.Layout) {
 		return
 	}
 	f := n.report(layer, "apiserver-down", "distro-not-ready", "title", layout.Title, "unit", remote.Quote(n.host.Service.Name),
-		"pods", layout.Hosting == distro.HostingPod).cite("api", describeReply(failure))
+		"pods", layout.Hosting == distro.HostingPod).Cite("api", describeReply(failure))
 	if n.etcdJustStarted() {
 		f.Confidence = etcdops.Possible
 	}

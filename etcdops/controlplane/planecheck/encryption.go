@@ -32,9 +32,9 @@ func (n componentCheck) checkEncryption() bool {
 	f := n.report(etcdops.LayerAPIServer, "encryption-key-missing", "encryption", "path", file)
 	f.DoNot = []msg.Msg{msg.M("plane.encryption.dont")}
 	if len(missing) > 0 {
-		f.citeWords("etcd", msg.M("evidence.encrypted", "missing", missing, "path", file, "keys", n.host.KeyNames))
+		f.CiteWords("etcd", msg.M("evidence.encrypted", "missing", missing, "path", file, "keys", n.host.KeyNames))
 	}
-	f.citeLog(controlplane.APIServer, logged)
+	f.CiteLog(controlplane.APIServer, logged)
 	if !configured {
 		f.Do = []msg.Msg{msg.M("plane.encryption.no-flag", "path", m.Path, "manifests", n.host.KeyManifests)}
 	}

@@ -30,14 +30,14 @@ func (n *node) listFaults() []invariant.Fault {
 	return slices.DeleteFunc(slices.Clone(n.cluster.invariants.Faults), func(f invariant.Fault) bool { return f.Node != n.Name })
 }
 
-// faultCheck turns the violated invariants into findings.
+// faultCheck turns the violated invariants into causes.
 type faultCheck struct{ *node }
 
 // checkFaults reports the files and settings that violate an invariant.
 func (n faultCheck) checkFaults() {
 	for _, fault := range n.listFaults() {
 		// A misspelt flag leaves its setting at the default, which then disagrees with the others.
-		followsTypo := fault.Setting != "" && slices.ContainsFunc(n.findings, func(f Finding) bool {
+		followsTypo := fault.Setting != "" && slices.ContainsFunc(n.causes, func(f etcdops.Cause) bool {
 			return f.ID == "unknown-flag" && slices.Equal(f.Stops, fault.Readers)
 		})
 		if !followsTypo && !blamesEtcdServers(fault) {
@@ -49,12 +49,12 @@ func (n faultCheck) checkFaults() {
 // NotMounted is the cause, in the verdict on etcd, for a static pod that does not mount its data.
 const NotMounted = "data-dir-not-mounted"
 
-// adoptUnmountedData makes that cause a finding of the manifest, so that the layers above it are explained by it.
+// adoptUnmountedData puts that cause into the layer of the manifests, so that the layers above it are explained by it.
 func (n manifestCheck) adoptUnmountedData() {
 	for _, c := range n.cluster.verdict.CausesOn(n.Name) {
 		if c.ID == NotMounted {
-			f := Finding{Cause: c, Layer: etcdops.LayerManifest, Stops: []string{controlplane.Etcd}, HidesData: true, BlocksEtcd: true}
-			n.layers[f.Layer], n.findings = etcdops.ClaimFailing, append(n.findings, f)
+			c.Blockage = etcdops.Blockage{Layer: etcdops.LayerManifest, Stops: []string{controlplane.Etcd}, HidesData: true, BlocksEtcd: true}
+			n.layers[c.Layer], n.causes = etcdops.ClaimFailing, append(n.causes, c)
 		}
 	}
 }
@@ -112,51 +112,51 @@ func (n faultCheck) reportFault(fault invariant.Fault) {
 	if fault.Kind == invariant.DataElsewhere || fault.Kind == invariant.ForeignAdvertised {
 		f.Confidence = etcdops.Likely
 	}
-	f.citeFault(fault)
+	citeFault(f, fault)
 	if fault.Kind == invariant.WrongFile && n.layers[etcdops.LayerCertificates] == etcdops.ClaimWorking {
 		n.layers[etcdops.LayerCertificates] = etcdops.ClaimUnknown // The right file was compared with nothing.
 	}
 	n.adviseOnFault(f, fault)
 }
 
-func (f *Finding) citeFault(fault invariant.Fault) {
+func citeFault(f *etcdops.Cause, fault invariant.Fault) {
 	if r := fault.Reference; r.Setting.Name != "" {
-		f.citeWords("config", msg.M("evidence.names", "flag", r.Setting.Name, "file", r.Setting.File, "line", r.Setting.Line, "path", r.Path))
+		f.CiteWords("config", msg.M("evidence.names", "flag", r.Setting.Name, "file", r.Setting.File, "line", r.Setting.Line, "path", r.Path))
 	}
 	if fault.CopyOf != "" {
-		f.citeWords("files", msg.M("evidence.same-content", "path", fault.Path, "other", fault.CopyOf))
+		f.CiteWords("files", msg.M("evidence.same-content", "path", fault.Path, "other", fault.CopyOf))
 	}
-	source := "files"
+	source := etcdops.EvidenceSource("files")
 	if fault.Setting != "" {
 		source = "config"
 	}
 	for _, text := range fault.Evidence[:min(len(fault.Evidence), 3)] {
-		f.citeWords(source, text)
+		f.CiteWords(source, text)
 	}
 }
 
 // adviseOnFault says how to put a file or a setting right.
-func (n faultCheck) adviseOnFault(f *Finding, fault invariant.Fault) {
+func (n faultCheck) adviseOnFault(f *etcdops.Cause, fault invariant.Fault) {
 	setting := fault.Reference.Setting
 	if fault.Setting != "" {
 		setting = controlplane.Setting{File: fault.Path, Name: fault.Setting}
 	}
 	if d, differs := n.findDifference(setting); differs {
-		f.citeWords("peers", d.Describe())
+		f.CiteWords("peers", d.Describe())
 		f.Do = append(f.Do, msg.M("plane.fault.do.like-peers", "setting", d.Setting, "path", d.Path, "peer", d.Peer, "value", d.PeerValue, "own", n.sources().namesPeer(d)))
 		if !f.HidesData {
 			n.sources().fixLikePeer(f, d)
 		}
 		return
 	}
-	if c := fault.Correction; c.New != "" && !n.sources().worksOnPeer(fault) && len(f.act(n.sources().setValue(c)...).Actions) > 0 {
+	if c := fault.Correction; c.New != "" && !n.sources().worksOnPeer(fault) && len(f.Act(n.sources().setValue(c)...).Actions) > 0 {
 		f.Do = append(f.Do, msg.M("plane.fault.do.set", "setting", c.Setting, "path", c.File, "value", c.New))
 		return
 	}
 	if fault.Setting != "" || fault.Kind == invariant.NoListener {
 		f.Do = append(f.Do, msg.M("plane.fault.do.edit", "subject", n.describeSuspect(fault.Suspect)))
 		if fault.Setting == "" && !n.etcdMustStayDown() {
-			f.act(n.sources().correctServer(fault)...)
+			f.Act(n.sources().correctServer(fault)...)
 		}
 		return
 	}
@@ -164,13 +164,13 @@ func (n faultCheck) adviseOnFault(f *Finding, fault invariant.Fault) {
 	if f.Renewable || n.etcdMustStayDown() {
 		return
 	}
-	if len(f.act(n.sources().issueKubeconfig(fault)...).act(n.sources().issueKubeletCert(fault)...).Actions) == 0 {
-		f.act(n.sources().copyFile(fault)...)
+	if len(f.Act(n.sources().issueKubeconfig(fault)...).Act(n.sources().issueKubeletCert(fault)...).Actions) == 0 {
+		f.Act(n.sources().copyFile(fault)...)
 	}
 }
 
 // adviseOnFile says where the right content of a file comes from.
-func (n faultCheck) adviseOnFile(f *Finding, fault invariant.Fault) {
+func (n faultCheck) adviseOnFile(f *etcdops.Cause, fault invariant.Fault) {
 	setting := fault.Reference.Setting
 	// The blame may be wrong, and the file the only copy of a key.
 	if file, _ := n.File(fault.Path); file.State == controlplane.FilePresent {

@@ -49,7 +49,7 @@ func (n *node) fixHomeCopyToo() {
 	if c := home.Credentials; home.State != controlplane.FileEmpty && (c == nil || c.Kubeconfig == nil || c.Kubeconfig.Server == "") {
 		return
 	}
-	for i, f := range n.findings {
+	for i, f := range n.causes {
 		at := slices.IndexFunc(f.Actions, func(a action.Action) bool { return a.Path == admin.Path })
 		if at < 0 {
 			continue
@@ -58,7 +58,7 @@ func (n *node) fixHomeCopyToo() {
 		if again.Path = home.Path; again.Kind != action.Edit {
 			again = action.Action{Kind: action.Copy, Path: home.Path, Peer: n.Name, Source: admin.Path}
 		}
-		n.findings[i].Actions = slices.Insert(f.Actions, at+1, again)
+		n.causes[i].Actions = slices.Insert(f.Actions, at+1, again)
 	}
 }
 

@@ -26,10 +26,10 @@ func (n kubeletCheck) checkNodeName() {
 	}
 	file, flag := n.path(kubeadmFlags), "--hostname-override="+certified
 	f := n.report(etcdops.LayerKubelet, "node-name-changed", "node-name", "name", n.KubeletFlags.Name, "certified", certified).
-		citeWords("certs", msg.M("evidence.kubelet-cert", "name", certified)).citeLog("kubelet", refused)
+		CiteWords("certs", msg.M("evidence.kubelet-cert", "name", certified)).CiteLog("kubelet", refused)
 	// kubeadm names a member after its Node. Any other name may be that of a worker, whose certificate was copied.
 	if certified == n.host.Env.Name() && controlplane.IsPlainHost(certified) && !n.KubeletFlags.OverridesName && n.hasKubeadmFlags() {
-		f.act(editFile(file, `s/^KUBELET_KUBEADM_ARGS="/&`+flag+` /`, `KUBELET_KUBEADM_ARGS="`, `KUBELET_KUBEADM_ARGS="`+flag), restartKubelet)
+		f.Act(editFile(file, `s/^KUBELET_KUBEADM_ARGS="/&`+flag+` /`, `KUBELET_KUBEADM_ARGS="`, `KUBELET_KUBEADM_ARGS="`+flag), restartKubelet)
 		return
 	}
 	f.Do = append(f.Do, msg.M("plane.node-name.by-hand", "flag", flag))
@@ -49,7 +49,7 @@ func (n kubeletCheck) hasKubeadmFlags() bool {
 // warnOfRenaming covers the hosts that were renamed under a running kubelet.
 func (c *cluster) warnOfRenaming() (warnings []msg.Msg) {
 	for _, n := range c.nodes {
-		isReported := slices.ContainsFunc(n.findings, func(f Finding) bool { return f.ID == "node-name-changed" })
+		isReported := slices.ContainsFunc(n.causes, func(f etcdops.Cause) bool { return f.ID == "node-name-changed" })
 		if certified, renamed := n.FindCertifiedName(); renamed && !isReported && !n.isPeersNode(certified) && n.runsStaticPods() {
 			warnings = append(warnings, msg.M("threat.node-name", "node", n.Name, "name", n.KubeletFlags.Name, "certified", certified))
 		}
@@ -67,16 +67,16 @@ func (n kubeletCheck) checkNodeIP() {
 		return
 	}
 	f := n.report(etcdops.LayerKubelet, "node-ip-stale", "node-ip", "address", stale[0]).
-		cite("config", cmp.Or(flags.NodeIPFile, n.Kubelet.Name)+": --node-ip="+flags.NodeIP)
+		Cite("config", cmp.Or(flags.NodeIPFile, n.Kubelet.Name)+": --node-ip="+flags.NodeIP)
 	address, isNear := n.findReplacement(stale[0])
 	if flags.NodeIPFile == "" || stale[0] != flags.NodeIP || !controlplane.IsPlainHost(flags.NodeIP) || !controlplane.IsPlainHost(address) {
 		f.Do = append(f.Do, msg.M("plane.node-ip.by-hand"))
 		return
 	}
 	script := `s/\(--node-ip[= ]\)` + strings.ReplaceAll(flags.NodeIP, ".", `\.`) + `/\1` + address + "/"
-	f.act(editFile(flags.NodeIPFile, script, "--node-ip="+flags.NodeIP, "--node-ip="+address), restartKubelet)
+	f.Act(editFile(flags.NodeIPFile, script, "--node-ip="+flags.NodeIP, "--node-ip="+address), restartKubelet)
 	if !isNear { // The interface with the old address may only be down.
-		f.declare(sideeffect.New(sideeffect.NodeNetwork, n.Name, "network", "name", kubelet, "old", flags.NodeIP, "new", address))
+		f.Declare(sideeffect.New(sideeffect.NodeNetwork, n.Name, "network", "name", kubelet, "old", flags.NodeIP, "new", address))
 	}
 }
 

@@ -25,15 +25,15 @@ func describeUnit(u controlplane.Unit) msg.Msg {
 }
 
 // reportSupervisor reports a fault that keeps every static pod of the node from being started.
-func (n *node) reportSupervisor(layer etcdops.Layer, id, words string, args ...any) *Finding {
+func (n *node) reportSupervisor(layer etcdops.Layer, id, words string, args ...any) *etcdops.Cause {
 	f := n.report(layer, id, words, args...)
 	f.BlocksEtcd = n.etcdIsPod()
 	f.Stops = allComponents
 	if n.etcdMustStayDown() {
 		manifest := n.path(n.host.Platform.Traits().Manifest(controlplane.Etcd))
 		f.Do = append(f.Do, msg.M("plane.keep-etcd-down"))
-		if len(n.findings) == 1 {
-			f.act(action.Action{Kind: action.Move, Path: manifest, Target: n.path("/etc/kubernetes/" + path.Base(manifest))})
+		if len(n.causes) == 1 {
+			f.Act(action.Action{Kind: action.Move, Path: manifest, Target: n.path("/etc/kubernetes/" + path.Base(manifest))})
 		}
 	}
 	return f
@@ -80,23 +80,23 @@ func (n kubeletCheck) checkKubelet() {
 		n.checkNodeName()
 		n.checkNodeIP()
 	case len(swap) > 0 && len(n.Details.Swap) > 0:
-		f := n.reportSupervisor(layer, "swap-on", "swap", "devices", n.Details.Swap).citeLog("kubelet", swap).act(action.Action{Kind: action.SwapOff})
+		f := n.reportSupervisor(layer, "swap-on", "swap", "devices", n.Details.Swap).CiteLog("kubelet", swap).Act(action.Action{Kind: action.SwapOff})
 		if file := n.path("/etc/fstab"); n.Details.SwapInFstab {
-			f.act(editFile(file, `/^[^#].*[[:space:]]swap[[:space:]]/s/^/#/`, "… swap …", "#… swap …"))
+			f.Act(editFile(file, `/^[^#].*[[:space:]]swap[[:space:]]/s/^/#/`, "… swap …", "#… swap …"))
 		}
-		f.act(restartKubelet)
+		f.Act(restartKubelet)
 	case n.Kubelet.Stopped(), n.kubeletFailedOnStop():
 		n.reportStopped(layer, "kubelet-down", "kubelet-stopped", n.Kubelet)
 	case isRemoved(kubelet, flag) && slices.Contains(n.Details.KubeadmFlags, "--"+flag):
 		file := n.path(kubeadmFlags)
-		n.reportSupervisor(layer, "unknown-flag", "flag-removed", "name", kubelet, "flag", flag, "path", file).cite("kubelet", flagLine).
-			act(editFile(file, "s/--"+flag+`=[^ "]* *//`, "--"+flag, ""), restartKubelet)
+		n.reportSupervisor(layer, "unknown-flag", "flag-removed", "name", kubelet, "flag", flag, "path", file).Cite("kubelet", flagLine).
+			Act(editFile(file, "s/--"+flag+`=[^ "]* *//`, "--"+flag, ""), restartKubelet)
 	case flag != "":
-		n.reportSupervisor(layer, "unknown-flag", "kubelet-flag", "flag", flag).cite("kubelet", flagLine)
+		n.reportSupervisor(layer, "unknown-flag", "kubelet-flag", "flag", flag).Cite("kubelet", flagLine)
 	case n.layers[etcdops.LayerRuntime] == etcdops.ClaimFailing, n.kubeletCertExpired(), n.hasKubeletFault():
-		// The kubelet exits because of these, which have their own findings.
+		// The kubelet exits because of these, which have their own causes.
 	default:
-		n.reportSupervisor(layer, "kubelet-down", "kubelet-failed").citeLog("kubelet", log).citeWords("unit", describeUnit(n.Kubelet)).Symptom = true
+		n.reportSupervisor(layer, "kubelet-down", "kubelet-failed").CiteLog("kubelet", log).CiteWords("unit", describeUnit(n.Kubelet)).Symptom = true
 	}
 }
 
@@ -117,8 +117,8 @@ func (n kubeletCheck) kubeletFailedOnStop() bool {
 func (n kubeletCheck) checkSandboxes() {
 	for _, c := range n.Components {
 		failed := grep(grep(n.Details.KubeletLog, "CreatePodSandbox for pod failed"), `pod="kube-system/`+c.Name+"-")
-		if len(n.findings) == 0 && !c.Running && len(failed) > 0 {
-			n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "no-sandbox").citeLog("kubelet", failed)
+		if len(n.causes) == 0 && !c.Running && len(failed) > 0 {
+			n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "no-sandbox").CiteLog("kubelet", failed)
 		}
 	}
 }
@@ -133,6 +133,6 @@ func (n kubeletCheck) checkStaticPodPath() {
 	}
 	file := n.path("/var/lib/kubelet/config.yaml")
 	n.reportSupervisor(etcdops.LayerKubelet, "kubelet-down", "static-pod-path", "path", dir).
-		cite("config", file+": staticPodPath: "+n.KubeletConfig.StaticPodPath).
-		act(editFile(file, "s#^staticPodPath:.*#staticPodPath: "+dir+"#", "staticPodPath: "+n.KubeletConfig.StaticPodPath, "staticPodPath: "+dir), restartKubelet)
+		Cite("config", file+": staticPodPath: "+n.KubeletConfig.StaticPodPath).
+		Act(editFile(file, "s#^staticPodPath:.*#staticPodPath: "+dir+"#", "staticPodPath: "+n.KubeletConfig.StaticPodPath, "staticPodPath: "+dir), restartKubelet)
 }

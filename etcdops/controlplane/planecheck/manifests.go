@@ -21,7 +21,7 @@ func (n manifestCheck) checkManifests() {
 	n.layers[etcdops.LayerManifest] = etcdops.ClaimWorking
 	for _, name := range controlplane.StaticPods() {
 		m, ok := n.Manifest(name)
-		before := len(n.findings)
+		before := len(n.causes)
 		switch {
 		case !ok && name == controlplane.Etcd:
 			n.checkMissingEtcd()
@@ -34,8 +34,8 @@ func (n manifestCheck) checkManifests() {
 			n.checkFlags(name, m)
 			n.checkImage(name, m)
 		}
-		for i := before; i < len(n.findings); i++ {
-			n.findings[i].BlocksEtcd, n.findings[i].Stops = name == controlplane.Etcd, []string{name}
+		for i := before; i < len(n.causes); i++ {
+			n.causes[i].BlocksEtcd, n.causes[i].Stops = name == controlplane.Etcd, []string{name}
 		}
 	}
 }
@@ -49,12 +49,12 @@ func (n manifestCheck) checkValid(name string, m controlplane.Manifest) {
 	rejected := recognize(grep(n.Details.KubeletLog, `"`+m.Path+`"`), logsource.Kubelet, id)
 	switch {
 	case m.Indent > 0 && m.Indent <= maxIndent:
-		n.report(layer, id, "misindented", "path", m.Path, "line", m.Line, "name", name).cite("manifest", m.Path+": "+m.Error).
-			act(editFile(m.Path, fmt.Sprintf("%ds/^[[:space:]]*/%s/", m.Line, strings.Repeat(" ", m.Indent)), "", ""), restartKubelet)
+		n.report(layer, id, "misindented", "path", m.Path, "line", m.Line, "name", name).Cite("manifest", m.Path+": "+m.Error).
+			Act(editFile(m.Path, fmt.Sprintf("%ds/^[[:space:]]*/%s/", m.Line, strings.Repeat(" ", m.Indent)), "", ""), restartKubelet)
 	case m.Error != "":
-		n.report(layer, id, "invalid", "path", m.Path, "line", m.Line, "name", name).cite("manifest", m.Path+": "+m.Error)
+		n.report(layer, id, "invalid", "path", m.Path, "line", m.Line, "name", name).Cite("manifest", m.Path+": "+m.Error)
 	case len(rejected) > 0 && !process.Running && n.rejectionIsCurrent(name):
-		n.report(layer, id, "invalid", "path", m.Path, "line", 0, "name", name).citeLog("kubelet", rejected)
+		n.report(layer, id, "invalid", "path", m.Path, "line", 0, "name", name).CiteLog("kubelet", rejected)
 	}
 }
 
@@ -90,13 +90,13 @@ func (n manifestCheck) checkDuplicates(name string, m controlplane.Manifest) {
 	mayMove := !copyRuns && m.Error == "" // Beside an invalid manifest, the copy is the only one that can run.
 	for _, other := range copies {
 		dir := other.Value("data-dir")
-		f.citeWords("manifest", msg.M("evidence.defines", "path", other.Path, "pod", other.Pod, "differs", dir != m.Value("data-dir"), "dir", dir))
+		f.CiteWords("manifest", msg.M("evidence.defines", "path", other.Path, "pod", other.Pod, "differs", dir != m.Value("data-dir"), "dir", dir))
 		if mayMove {
-			f.act(action.Action{Kind: action.MoveAside, Path: other.Path})
+			f.Act(action.Action{Kind: action.MoveAside, Path: other.Path})
 		}
 	}
 	if mayMove {
-		f.act(restartKubelet) // It takes the removal of the copy for that of the pod, and keeps its back-off.
+		f.Act(restartKubelet) // It takes the removal of the copy for that of the pod, and keeps its back-off.
 	}
 }
 
@@ -112,13 +112,13 @@ func (n manifestCheck) checkFlags(name string, m controlplane.Manifest) {
 	const layer, id = etcdops.LayerManifest, "unknown-flag"
 	switch meant := n.guessFlag(name, m, rejected); {
 	case flag.Line > 0 && isRemoved(name, rejected):
-		n.report(layer, id, "flag-removed", args...).cite(name, line).
-			act(editFile(m.Path, fmt.Sprintf("%d{/--%s/d;}", flag.Line, rejected), "--"+rejected, ""), restartKubelet)
+		n.report(layer, id, "flag-removed", args...).Cite(etcdops.EvidenceSource(name), line).
+			Act(editFile(m.Path, fmt.Sprintf("%d{/--%s/d;}", flag.Line, rejected), "--"+rejected, ""), restartKubelet)
 	case flag.Line > 0 && meant != "":
-		n.report(layer, id, "flag-typo", append(args, "meant", meant)...).cite(name, line).
-			act(editFile(m.Path, fmt.Sprintf("%ds/--%s/--%s/", flag.Line, rejected, meant), "--"+rejected, "--"+meant), restartKubelet)
+		n.report(layer, id, "flag-typo", append(args, "meant", meant)...).Cite(etcdops.EvidenceSource(name), line).
+			Act(editFile(m.Path, fmt.Sprintf("%ds/--%s/--%s/", flag.Line, rejected, meant), "--"+rejected, "--"+meant), restartKubelet)
 	default:
-		n.report(layer, id, "flag", args...).cite(name, line)
+		n.report(layer, id, "flag", args...).Cite(etcdops.EvidenceSource(name), line)
 	}
 }
 
@@ -159,11 +159,11 @@ func (n manifestCheck) checkMissing(name string) {
 	args := []any{"name", name, "path", file}
 	switch {
 	case slices.Contains(n.host.HeldPlane(), name):
-		n.report(layer, id, "held", args...).cite("manifest", c.Away)
+		n.report(layer, id, "held", args...).Cite("manifest", c.Away)
 	case c.Copies != "":
-		n.report(layer, id, "moved-several", args...).cite("manifest", c.Copies)
+		n.report(layer, id, "moved-several", args...).Cite("manifest", c.Copies)
 	case c.Away != "" && !n.cluster.operated() && n.sources().isOutdated(c):
-		f := n.report(layer, id, "outdated-copy", append(args, "copy", c.Away)...).cite("manifest", c.Away).act(n.sources().copyManifest(name)...)
+		f := n.report(layer, id, "outdated-copy", append(args, "copy", c.Away)...).Cite("manifest", c.Away).Act(n.sources().copyManifest(name)...)
 		if len(f.Actions) == 0 {
 			f.Do = append(f.Do, msg.M("plane.outdated-copy.by-hand", "path", file, "copy", c.Away))
 		}
@@ -171,8 +171,8 @@ func (n manifestCheck) checkMissing(name string) {
 		n.reportMoved(c, file, args)
 	case n.cluster.operated():
 	default:
-		f := n.report(layer, id, "missing", args...).citeWords("manifest", msg.M("evidence.not-found", "name", file)).act(n.sources().copyManifest(name)...)
-		if len(f.Actions) == 0 && len(f.advise(n.sources().regenerateManifest(name)...).byHand) == 0 {
+		f := n.report(layer, id, "missing", args...).CiteWords("manifest", msg.M("evidence.not-found", "name", file)).Act(n.sources().copyManifest(name)...)
+		if len(f.Actions) == 0 && len(f.AddCommands(n.sources().regenerateManifest(name)...).Commands) == 0 {
 			f.Do = append(f.Do, msg.M("plane.missing.by-hand"))
 		}
 	}
@@ -180,14 +180,14 @@ func (n manifestCheck) checkMissing(name string) {
 
 // reportMoved reports a manifest that lies elsewhere, and belongs at file.
 func (n manifestCheck) reportMoved(c controlplane.Component, file string, args []any) {
-	f := n.report(etcdops.LayerManifest, "manifest-missing", "moved", args...).cite("manifest", c.Away)
+	f := n.report(etcdops.LayerManifest, "manifest-missing", "moved", args...).Cite("manifest", c.Away)
 	back := action.Action{Kind: action.Move, Path: c.Away, Target: file, Version: n.findVersion()}
 	if path.Base(c.Away) != path.Base(file) { // It may be an old backup, which a person has to look at.
-		f.advise(back.FormatLines("")...)
+		f.AddCommands(back.FormatLines("")...)
 		return
 	}
 	if c.Moved != nil {
 		back.SideEffects = n.sources().declareMovedFlags(c)
 	}
-	f.act(back)
+	f.Act(back)
 }

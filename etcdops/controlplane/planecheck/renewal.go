@@ -197,7 +197,7 @@ func (n *node) explainRefusal(due []DueCert, reissues bool) msg.Msg {
 	return msg.Msg{}
 }
 
-// warnOfExpiry returns one warning for all certificates that expire soon. Those that have expired are findings.
+// warnOfExpiry returns one warning for all certificates that expire soon. Those that have expired are causes.
 func (c *cluster) warnOfExpiry() []msg.Msg {
 	var nodes, names []string
 	var first time.Time

@@ -33,14 +33,14 @@ func (n runtimeCheck) checkRuntime() {
 	case n.Runtime.Stopped() && !answered:
 		n.reportStopped(etcdops.LayerRuntime, "runtime-down", "runtime-stopped", n.Runtime)
 	case n.Runtime.Down() && !answered:
-		n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "runtime-failed", "unit", name).citeWords("unit", describeUnit(n.Runtime))
+		n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "runtime-failed", "unit", name).CiteWords("unit", describeUnit(n.Runtime))
 	case len(noCRI) > 0 && n.Details.CRIDisabled:
 		file := n.path(containerdConfig)
-		n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "cri-disabled", "path", file).citeLog("kubelet", noCRI).
-			act(editFile(file, `/^[[:space:]]*disabled_plugins/s/"[^"]*cri",\{0,1\}//`, `disabled_plugins = ["cri"]`, ""), restartContainerd, restartKubelet)
+		n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "cri-disabled", "path", file).CiteLog("kubelet", noCRI).
+			Act(editFile(file, `/^[[:space:]]*disabled_plugins/s/"[^"]*cri",\{0,1\}//`, `disabled_plugins = ["cri"]`, ""), restartContainerd, restartKubelet)
 	case n.Details.CRIError != "":
 		n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "cri-silent", "unit", name).
-			cite("runtime", n.Details.CRIError).citeLog(name, n.Details.RuntimeLog)
+			Cite("runtime", n.Details.CRIError).CiteLog(name, n.Details.RuntimeLog)
 	default:
 		n.checkCgroups()
 	}
@@ -56,19 +56,19 @@ func (n runtimeCheck) checkRuntimeState() bool {
 	if len(corrupt) == 0 || n.Runtime.Name != containerdUnit || n.Runtime.Stopped() {
 		return false
 	}
-	f := n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "runtime-corrupt").citeLog("containerd", corrupt)
+	f := n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "runtime-corrupt").CiteLog("containerd", corrupt)
 	// Containers outlive containerd. Without its state they would run on, unknown to it, beside the kubelet's new ones.
 	if len(n.host.Running) > 0 || slices.ContainsFunc(n.Components, func(c controlplane.Component) bool { return c.Running && !c.ByUnit }) {
 		f.Do = append(f.Do, msg.M("plane.runtime-corrupt.reboot"))
 		return true
 	}
-	f.act(action.Action{Kind: action.MoveState, Name: "containerd"})
+	f.Act(action.Action{Kind: action.MoveState, Name: "containerd"})
 	for _, name := range controlplane.StaticPods() {
 		if m, ok := n.Manifest(name); ok {
-			f.act(n.sources().copyImage(name, m.Image)...)
+			f.Act(n.sources().copyImage(name, m.Image)...)
 		}
 	}
-	f.act(restartKubelet)
+	f.Act(restartKubelet)
 	return true
 }
 
@@ -92,10 +92,10 @@ func (n runtimeCheck) checkCgroups() {
 	}
 	file := n.path(containerdConfig)
 	f := n.reportSupervisor(etcdops.LayerRuntime, "cgroup-driver-mismatch", "cgroups", "kubelet", ours, "runtime", theirs).
-		citeWords("config", msg.M("evidence.cgroup", "kubelet", ours, "runtime", theirs)).citeLog("kubelet", rejected)
+		CiteWords("config", msg.M("evidence.cgroup", "kubelet", ours, "runtime", theirs)).CiteLog("kubelet", rejected)
 	if len(rejected) == 0 {
 		a := n.Details.Attempts[looping]
-		f.citeWords("runtime", msg.M("evidence.sandboxes", "name", a.Component, "restarts", a.Restarts, "sandboxes", a.Sandboxes))
+		f.CiteWords("runtime", msg.M("evidence.sandboxes", "name", a.Component, "restarts", a.Restarts, "sandboxes", a.Sandboxes))
 		f.Confidence = etcdops.Likely
 	}
 	if n.SystemdCgroup == "" {
@@ -103,5 +103,5 @@ func (n runtimeCheck) checkCgroups() {
 		return
 	}
 	const key = "SystemdCgroup = "
-	f.act(editFile(file, "s/SystemdCgroup *=.*/"+key+wanted+"/", key+n.SystemdCgroup, key+wanted), restartContainerd, restartKubelet)
+	f.Act(editFile(file, "s/SystemdCgroup *=.*/"+key+wanted+"/", key+n.SystemdCgroup, key+wanted), restartContainerd, restartKubelet)
 }

@@ -215,14 +215,14 @@ func (n *node) findPeer(d etcdops.Difference) *node {
 }
 
 // fixLikePeer adds the actions that give a flag or the image its value on the peers, with this node's name and address.
-func (n sources) fixLikePeer(f *Finding, d etcdops.Difference) {
+func (n sources) fixLikePeer(f *etcdops.Cause, d etcdops.Difference) {
 	if n.namesPeer(d) {
 		t, translates := n.translateFrom(n.findPeer(d))
 		if d.PeerValue = t.Apply(d.PeerValue); !translates || n.namesPeer(d) {
 			return
 		}
 	}
-	f.act(n.setValue(invariant.Correction{File: d.Path, Setting: d.Setting, Old: d.Value, New: d.PeerValue})...)
+	f.Act(n.setValue(invariant.Correction{File: d.Path, Setting: d.Setting, Old: d.Value, New: d.PeerValue})...)
 }
 
 // worksOnPeer reports whether a healthy peer has the very value that the fault's correction would change in a manifest.

@@ -21,14 +21,14 @@ func (n manifestCheck) checkImage(name string, m controlplane.Manifest) {
 	f := n.report(etcdops.LayerManifest, "image-missing", "image", "name", name, "image", m.Image, "quoted", remote.Quote(m.Image), "path", m.Path)
 	d, differs := n.findDifference(controlplane.Setting{File: m.Path, Name: "image"})
 	if differs {
-		f.citeWords("peers", d.Describe())
+		f.CiteWords("peers", d.Describe())
 	}
 	failed := grep(grep(n.Details.KubeletLog, m.Image), "ErrImage", "ImagePull", "InvalidImageName", "PullImage")
-	if f.citeLog("kubelet", failed); len(failed) == 0 { // The pull may still succeed, as on the first node of an upgrade.
-		f.citeWords("runtime", msg.M("evidence.no-image", "image", m.Image)).Confidence = etcdops.Likely
+	if f.CiteLog("kubelet", failed); len(failed) == 0 { // The pull may still succeed, as on the first node of an upgrade.
+		f.CiteWords("runtime", msg.M("evidence.no-image", "image", m.Image)).Confidence = etcdops.Likely
 	}
 	if !differs && !n.etcdMustStayDown() {
-		f.act(n.sources().copyImage(name, m.Image)...)
+		f.Act(n.sources().copyImage(name, m.Image)...)
 	}
 	if len(f.Actions) > 0 || len(failed) == 0 {
 		return
@@ -37,11 +37,11 @@ func (n manifestCheck) checkImage(name string, m controlplane.Manifest) {
 		n.sources().fixLikePeer(f, d)
 	}
 	if len(f.Actions) == 0 {
-		f.act(n.sources().usePresentImage(name, m)...)
+		f.Act(n.sources().usePresentImage(name, m)...)
 	}
 	if len(f.Actions) == 0 && differs { // Another minor version is the last resort.
 		n.sources().fixLikePeer(f, d)
-		f.declare(n.declareVersion(name, m.Image, n.findPeer(d))...)
+		f.Declare(n.declareVersion(name, m.Image, n.findPeer(d))...)
 	}
 }
 
@@ -53,7 +53,7 @@ var dependencyErrors = []string{
 
 // reportComponent reports a static pod that fails although the layers below it work. Unless its last error names a
 // setting, or it only waits for a retry, that is a symptom.
-func (n componentCheck) reportComponent(name string) *Finding {
+func (n componentCheck) reportComponent(name string) *etcdops.Cause {
 	layer := layerOf[name]
 	id := string(layer) + "-down"
 	m, _ := n.Manifest(name)
@@ -61,18 +61,18 @@ func (n componentCheck) reportComponent(name string) *Finding {
 	process, _ := n.Component(name)
 	attempt, created := n.Attempt(name)
 	blocked := grep(grep(n.Details.KubeletLog, name), "ImagePull", "ErrImage", "CreatePodSandbox", "RunContainerError", "CreateContainer", "MountVolume")
-	var f *Finding
+	var f *etcdops.Cause
 	switch {
 	case !process.Running && len(blocked) > 0:
-		return n.report(layer, id, "not-started", args...).citeLog("kubelet", blocked)
+		return n.report(layer, id, "not-started", args...).CiteLog("kubelet", blocked)
 	case attempt.Exited:
 		return n.reportExit(m, attempt)
 	case !created || !process.Running || process.Younger(startupTime) || n.etcdJustStarted():
-		f = n.report(layer, id, "starting", args...).citeLog(name, attempt.Log).
-			citeLog(name+" (previous container)", attempt.Previous[max(0, len(attempt.Previous)-1):])
+		f = n.report(layer, id, "starting", args...).CiteLog(name, attempt.Log).
+			CiteLog(name+" (previous container)", attempt.Previous[max(0, len(attempt.Previous)-1):])
 		f.Confidence = etcdops.Possible
 	default:
-		f = n.report(layer, id, "stuck", args...).citeLog(name, attempt.Log).act(restartPods(name))
+		f = n.report(layer, id, "stuck", args...).CiteLog(name, attempt.Log).Act(restartPods(name))
 		f.Confidence = etcdops.Likely
 	}
 	f.Symptom = true
@@ -80,7 +80,7 @@ func (n componentCheck) reportComponent(name string) *Finding {
 }
 
 // reportExit reports a static pod whose newest container has exited.
-func (n componentCheck) reportExit(m controlplane.Manifest, a controlplane.Attempt) *Finding {
+func (n componentCheck) reportExit(m controlplane.Manifest, a controlplane.Attempt) *etcdops.Cause {
 	name, layer := a.Component, layerOf[a.Component]
 	id, args := string(layer)+"-down", []any{"name", name, "path", m.Path}
 	status := msg.M("evidence.exited", "code", a.ExitCode, "restarts", a.Restarts)
@@ -88,20 +88,20 @@ func (n componentCheck) reportExit(m controlplane.Manifest, a controlplane.Attem
 	wasKilled := a.ExitCode == 0 || a.ExitCode > 128 && a.ExitCode != fatalExit
 	lackedDependency := len(grep(last, dependencyErrors...)) > 0
 	flag, named := findNamedFlag(m, last)
-	var f *Finding
+	var f *etcdops.Cause
 	switch {
 	case wasKilled && a.Restarts > 2 && n.Details.Now.Sub(a.Created) < killLoopTurn && n.failedByItself(a):
-		f = n.report(layer, id, "killed", args...).citeWords("runtime", status).citeLog(name, last)
+		f = n.report(layer, id, "killed", args...).CiteWords("runtime", status).CiteLog(name, last)
 		f.Symptom = true
 	case wasKilled, (len(last) == 0 || lackedDependency) && !n.failedByItself(a):
-		f = n.report(layer, id, "back-off", args...).citeWords("runtime", status).citeLog(name, last).act(restartKubelet)
+		f = n.report(layer, id, "back-off", args...).CiteWords("runtime", status).CiteLog(name, last).Act(restartKubelet)
 		f.Confidence = etcdops.Likely
 		return f
 	case named && !lackedDependency:
-		f = n.report(layer, id, "rejects-flag", append(args, "flag", flag.Name, "line", flag.Line)...).citeLog(name, last)
+		f = n.report(layer, id, "rejects-flag", append(args, "flag", flag.Name, "line", flag.Line)...).CiteLog(name, last)
 		f.Confidence = etcdops.Likely
 	default:
-		f = n.report(layer, id, "crashes", args...).citeLog(name, a.Log).citeWords("runtime", status)
+		f = n.report(layer, id, "crashes", args...).CiteLog(name, a.Log).CiteWords("runtime", status)
 		f.Symptom = true
 	}
 	return n.citeDifferences(f, m)
@@ -130,10 +130,10 @@ func (n componentCheck) failedByItself(a controlplane.Attempt) bool {
 	})
 }
 
-func (n componentCheck) citeDifferences(f *Finding, m controlplane.Manifest) *Finding {
+func (n componentCheck) citeDifferences(f *etcdops.Cause, m controlplane.Manifest) *etcdops.Cause {
 	for _, d := range n.cluster.invariants.Differences[n.Name] {
 		if d.Path == m.Path {
-			f.citeWords("peers", d.Describe())
+			f.CiteWords("peers", d.Describe())
 		}
 	}
 	return f
@@ -182,7 +182,7 @@ func (n *node) explainEtcd() etcdops.CauseRef {
 // listConsequences returns the components that fail because of another cause, each below the cause that it follows from.
 func (n *node) listConsequences() []etcdops.Cause {
 	var causes []etcdops.Cause
-	// A component without a finding of its own fails with what it depends on.
+	// A component without a cause of its own fails with what it depends on.
 	upstream := n.explainEtcd()
 	for _, name := range allComponents {
 		layer := layerOf[name]
@@ -194,7 +194,7 @@ func (n *node) listConsequences() []etcdops.Cause {
 		if f, ok := n.findStopping(name); ok {
 			c.ExplainedBy = f.Ref()
 		}
-		own := slices.ContainsFunc(n.findings, func(f Finding) bool { return f.Layer == layer })
+		own := slices.ContainsFunc(n.causes, func(f etcdops.Cause) bool { return f.Layer == layer })
 		fails := n.layers[layer] == etcdops.ClaimFailing && (name == controlplane.APIServer || !process.Running)
 		if own || !fails || c.IsRoot() {
 			continue

@@ -71,7 +71,7 @@ func (c *cluster) refusesDeploys() bool {
 }
 
 // checkRefusal reports a refusal of all API servers, which belongs to no node.
-func (c *cluster) checkRefusal() []Finding {
+func (c *cluster) checkRefusal() []etcdops.Cause {
 	run, found := c.findObstacle()
 	if !found {
 		return nil
@@ -94,11 +94,11 @@ func (c *cluster) checkRefusal() []Finding {
 	saved := remote.Quote(n.backupOf(n.path("/root/" + run.Refuser.Resource + ".yaml")))
 	remove := kubectl + " get " + remote.Quote(object) + " -o yaml > " + saved + " && " + kubectl + " delete " + remote.Quote(object)
 	args := []any{"kind", run.Kind, "object", object, "node", n.Name, "kubectl", kubectl, "remove", remove, "recreate", kubectl + " create -f " + saved}
-	f := Finding{Layer: etcdops.LayerAPIServer, Cause: etcdops.Cause{
-		ID: "write-refused", Confidence: etcdops.Certain, Symptom: run.Refuser.Name == "" && !run.Forbidden(),
+	f := etcdops.Cause{
+		Layer: etcdops.LayerAPIServer, ID: "write-refused", Confidence: etcdops.Certain, Symptom: run.Refuser.Name == "" && !run.Forbidden(),
 		Title: msg.M("plane."+words+".title", args...), Why: msg.M("plane."+words+".why", args...), Do: []msg.Msg{msg.M("plane."+words+".do", args...)},
 		Evidence: []etcdops.Evidence{{Source: "api", Node: n.Name, Text: run.Reply.Text}},
-	}}
+	}
 	if run.Refused() {
 		f.DoNot = []msg.Msg{msg.M("plane.refused.dont")}
 	}
@@ -106,5 +106,5 @@ func (c *cluster) checkRefusal() []Finding {
 		file, _ := c.nodes[holder].Cert(superAdmin)
 		f.Do = append(f.Do, msg.M("plane.forbidden.super-admin", "node", c.nodes[holder].Name, "config", remote.Quote(file.Path)))
 	}
-	return []Finding{f}
+	return []etcdops.Cause{f}
 }
