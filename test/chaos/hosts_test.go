@@ -135,9 +135,9 @@ func (w *hostsWorld) Strike(ctx context.Context, f chaos.Fault) error {
 		defer w.machines.Unlock()
 		begin, end = func() error { return w.PowerCut(node) }, func() error { return w.Boot(ctx, node) }
 	case chaos.CableOut:
-		begin, end = func() error { return w.CableOut(ctx, node) }, func() error { return w.CableIn(ctx, node) }
+		begin, end = func() error { return w.Network.CableOut(ctx, node) }, func() error { return w.Network.CableIn(ctx, node) }
 	case chaos.PeersCut:
-		begin, end = func() error { return w.PeersCut(ctx, node) }, func() error { return w.PeersHealed(ctx, node) }
+		begin, end = func() error { return w.Network.PeersCut(ctx, node) }, func() error { return w.Network.PeersHealed(ctx, node) }
 	case chaos.SSHDFrozen:
 		begin, end = w.entering(func() error { return w.FreezeSSHD(ctx, node) }), w.entering(func() error { return w.ThawSSHD(ctx, node) })
 	case chaos.EtcdKill:

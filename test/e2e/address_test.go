@@ -119,7 +119,7 @@ func TestSwappedAddressesWithQuorum(t *testing.T) {
 	if screen := string(a.Stdout) + string(a.Stderr); a.Exit != refused || !strings.Contains(screen, "peer-url-free") {
 		t.Fatalf("the swap was not refused: exit %d\n%s", a.Exit, screen)
 	}
-	if err := h.AssignSpareAddress(ctx, first); err != nil {
+	if err := h.Network.ChangeAddress(ctx, first); err != nil {
 		t.Fatal(err)
 	}
 	plan := planned(t, h, recommended(t, h, "readdress"))

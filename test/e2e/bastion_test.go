@@ -72,7 +72,7 @@ func (w *guarded) guard() {
 	for range 10 {
 		w.left = append(w.left, fmt.Sprint(10000000+rand.IntN(90000000)))
 	}
-	operator := w.Operate(w.t.Context()).Dir
+	operator := w.Workstation.Operate(w.t.Context()).Dir
 	w.write("secret", "JBSWY3DPEHPK3PXPJBSWY3DPEH\n\" TOTP_AUTH\n"+strings.Join(w.left, "\n")+"\n", 0o400)
 	w.run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", w.path("host"))
 	w.write("authorized_keys", w.run("ssh-keygen", "-y", "-f", filepath.Join(operator, "id_ed25519")), 0o600)
@@ -100,7 +100,7 @@ func (w *guarded) startBastion() {
 	if err := os.MkdirAll("/run/sshd", 0o755); err != nil {
 		w.t.Fatal(err)
 	}
-	c := w.Operate(context.Background(), "unshare", "--mount", "/bin/sh", "-c", `mount --bind "$1/pam.d" /etc/pam.d && exec "$1/novatui-bastion" -D -e -f "$1/sshd_config"`, "sh", w.dir)
+	c := w.Workstation.Operate(context.Background(), "unshare", "--mount", "/bin/sh", "-c", `mount --bind "$1/pam.d" /etc/pam.d && exec "$1/novatui-bastion" -D -e -f "$1/sshd_config"`, "sh", w.dir)
 	c.Stderr = &w.log
 	if err := c.Start(); err != nil {
 		w.t.Fatal(err)

@@ -60,7 +60,7 @@ func typed(b *testing.B, h *hosts.Hosts) time.Duration {
 	answered, began := 0, time.Now()
 	ask := func(node, command string) {
 		command = strings.Replace(command, "CTL", "set -a; . /etc/etcd.env; set +a; /opt/etcd/etcdctl", 1)
-		out, err := h.Operate(ctx, "ssh", "-q", "-F", "none", "-i", "id_ed25519", "-o", "UserKnownHostsFile=known_hosts",
+		out, err := h.Workstation.Operate(ctx, "ssh", "-q", "-F", "none", "-i", "id_ed25519", "-o", "UserKnownHostsFile=known_hosts",
 			"-o", "IdentitiesOnly=yes", "root@"+h.Address(node), command).CombinedOutput()
 		if len(out) == 0 {
 			b.Fatalf("%s: %s: no output, %v", node, command, err)

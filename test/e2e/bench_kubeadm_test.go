@@ -179,7 +179,7 @@ func onAll(b *testing.B, h *hosts.Hosts, do func(i int, node string) error) {
 
 // overSSH runs a command as an operator does without novatui.
 func overSSH(ctx context.Context, h *hosts.Hosts, node, command string) ([]byte, error) {
-	out, err := h.Operate(ctx, "ssh", "-q", "-F", "none", "-i", "id_ed25519", "-o", "UserKnownHostsFile=known_hosts",
+	out, err := h.Workstation.Operate(ctx, "ssh", "-q", "-F", "none", "-i", "id_ed25519", "-o", "UserKnownHostsFile=known_hosts",
 		"-o", "IdentitiesOnly=yes", "root@"+h.Address(node), command).CombinedOutput()
 	if err != nil {
 		err = fmt.Errorf("%s: %w: %s", node, err, out)

@@ -300,7 +300,7 @@ func restoreByPlaybook(b *testing.B, d bigData) time.Duration {
 	for _, node := range h.Nodes() {
 		inventory += node + " ansible_host=" + h.Address(node) + " ansible_user=root ansible_ssh_private_key_file=id_ed25519\n"
 	}
-	c := h.Operate(ctx, "/usr/bin/ansible-playbook", "-i", "inventory.ini", filepath.Join(here, "restore.yml"),
+	c := h.Workstation.Operate(ctx, "/usr/bin/ansible-playbook", "-i", "inventory.ini", filepath.Join(here, "restore.yml"),
 		"-e", "snapshot="+archive, "-e", "source=master-1", "-e", "scratch="+b.TempDir(), "-e", "stamp="+time.Now().Format("20060102-150405"))
 	if err := os.WriteFile(filepath.Join(c.Dir, "inventory.ini"), []byte(inventory), 0o600); err != nil {
 		b.Fatal(err)

@@ -39,7 +39,7 @@ func TestGone(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, n := range dead { // its address would still answer
-				if err := h.CableOut(t.Context(), n); err != nil {
+				if err := h.Network.CableOut(t.Context(), n); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -57,11 +57,11 @@ func TestGone(t *testing.T) {
 			if a := h.Novatui(t.Context(), nil, "runs", "-o", "json"); bytes.Contains(a.Stdout, []byte(`"overtaken"`)) {
 				t.Fatalf("the run was closed as somebody else's work: %s", a.Stdout)
 			}
-			if err := h.ListAgain(); err != nil {
+			if err := h.Workstation.ListMachines(); err != nil {
 				t.Fatal(err)
 			}
 			for _, n := range dead {
-				if err := h.CableIn(t.Context(), n); err != nil {
+				if err := h.Network.CableIn(t.Context(), n); err != nil {
 					t.Fatal(err)
 				}
 			}

@@ -52,7 +52,7 @@ func replaced(t *testing.T, h *hosts.Hosts, lost, fresh []string) {
 		t.Fatal(err)
 	}
 	for _, node := range lost { // its address would still answer: "nobody listens on that port"
-		if err := h.CableOut(t.Context(), node); err != nil {
+		if err := h.Network.CableOut(t.Context(), node); err != nil {
 			t.Fatal(err)
 		}
 	}

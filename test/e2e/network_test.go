@@ -28,9 +28,9 @@ func TestUnreachable(t *testing.T) {
 		unreachable bool // for the operator
 		away        bool // for the other members
 	}{
-		{"cable out", (*hosts.Hosts).CableOut, (*hosts.Hosts).CableIn, true, true},
+		{"cable out", onNetwork((*hosts.Network).CableOut), onNetwork((*hosts.Network).CableIn), true, true},
 		{"sshd frozen", (*hosts.Hosts).FreezeSSHD, (*hosts.Hosts).ThawSSHD, true, false},
-		{"peers cut", one((*hosts.Hosts).PeersCut), one((*hosts.Hosts).PeersHealed), false, true},
+		{"peers cut", one((*hosts.Network).PeersCut), one((*hosts.Network).PeersHealed), false, true},
 	} {
 		t.Run(way.name, func(t *testing.T) {
 			if way.name == "sshd frozen" {
@@ -139,8 +139,12 @@ func TestFirewall(t *testing.T) {
 	}
 }
 
-func one(f func(*hosts.Hosts, context.Context, ...string) error) func(*hosts.Hosts, context.Context, string) error {
-	return func(h *hosts.Hosts, ctx context.Context, name string) error { return f(h, ctx, name) }
+func onNetwork(f func(*hosts.Network, context.Context, string) error) func(*hosts.Hosts, context.Context, string) error {
+	return func(h *hosts.Hosts, ctx context.Context, name string) error { return f(h.Network, ctx, name) }
+}
+
+func one(f func(*hosts.Network, context.Context, ...string) error) func(*hosts.Hosts, context.Context, string) error {
+	return func(h *hosts.Hosts, ctx context.Context, name string) error { return f(h.Network, ctx, name) }
 }
 
 // reachable are the nodes that diagnose could look at.

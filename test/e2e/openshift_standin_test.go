@@ -35,7 +35,7 @@ func standInCases(t *testing.T, version string, cases map[string]func(standIn)) 
 		t.Run(name, func(t *testing.T) {
 			labtest.MarkStandalone(t)
 			h := start(t, hosts.Options{OpenShift: version})
-			defer func() { t.Logf("the operators:\n%s", h.OperatorLog()) }()
+			defer func() { t.Logf("the operators:\n%s", h.OpenShift.OperatorLog()) }()
 			cases[name](standIn{t, h, version == "4.16"})
 		})
 	}
@@ -88,7 +88,7 @@ func (s standIn) keys(node string) map[string]string {
 // whole waits for the operators, and wants the same keys on every master.
 func (s standIn) whole(want map[string]string) {
 	s.t.Helper()
-	s.must(s.h.RolledOut(s.t.Context()))
+	s.must(s.h.OpenShift.RolledOut(s.t.Context()))
 	s.must(s.h.Healthy(s.t.Context()))
 	s.on("1", `spec etcd unsupportedConfigOverrides null
 condition etcd/cluster NodeInstallerProgressing AllNodesAtLatestRevision
@@ -131,7 +131,7 @@ soon 'oc get --raw /readyz'
 [ "$(revision)" -gt 1000000000 ]
 refused 'revision of etcd' cluster-backup.sh --force /root/b`)
 	s.on("1 2 3", `systemctl restart kubelet`)
-	request, err := s.h.PendingCSR(s.t.Context(), "master-2")
+	request, err := s.h.OpenShift.PendingCSR(s.t.Context(), "master-2")
 	s.must(err)
 	s.on("1", `oc adm certificate approve `+request+`
 rm /var/lib/ovn-ic/etc/ovn*.db
@@ -191,23 +191,23 @@ soon 'condition co/kube-scheduler Progressing True'
 soon 'ctl member remove "$(ctl member list | grep master-3 | cut -d, -f1)"'
 oc delete node master-3
 unguard`)
-	s.must(s.h.RolledOut(s.t.Context()))
+	s.must(s.h.OpenShift.RolledOut(s.t.Context()))
 }
 
 func (s standIn) encrypt() {
 	const stored = `ctl get /kubernetes.io/secrets/openshift-etcd/etcd-peer-master-1 | grep -ac `
 	s.on("1", `spec apiserver encryption '{"type":"aesgcm"}'`)
-	s.must(s.h.RolledOut(s.t.Context()))
+	s.must(s.h.OpenShift.RolledOut(s.t.Context()))
 	s.on("1", `for kind in kubeapiserver openshiftapiserver authentication.operator.openshift.io; do
 	condition $kind/cluster Encrypted EncryptionCompleted
 done
 `+stored+`k8s:enc:aesgcm:v1:1:`)
-	s.must(s.h.RotateKeys(s.t.Context()))
-	s.must(s.h.RotateKeys(s.t.Context()))
+	s.must(s.h.OpenShift.RotateKeys(s.t.Context()))
+	s.must(s.h.OpenShift.RotateKeys(s.t.Context()))
 	s.on("1", stored+`k8s:enc:aesgcm:v1:3:
 cd "$(grep -o '/etc/[a-z/-]*apiserver-pod-[0-9]*' /etc/kubernetes/manifests/kube-apiserver-pod.yaml)"
 refused '^0' grep -c '"name":"1"' secrets/encryption-config/encryption-config
 spec apiserver encryption '{"type":"identity"}'`)
-	s.must(s.h.RolledOut(s.t.Context()))
+	s.must(s.h.OpenShift.RolledOut(s.t.Context()))
 	s.on("1", `condition kubeapiserver/cluster Encrypted DecryptionCompleted; `+stored+`CERTIFICATE`)
 }

@@ -51,7 +51,7 @@ func shiftCases(t *testing.T, version string, findTrait func(name string) string
 			h := start(t, hosts.Options{OpenShift: version})
 			defer func() {
 				if t.Failed() {
-					t.Logf("the operators:\n%s\n%s", h.OperatorLog(), h.Novatui(t.Context(), nil, "diagnose").Stdout)
+					t.Logf("the operators:\n%s\n%s", h.OpenShift.OperatorLog(), h.Novatui(t.Context(), nil, "diagnose").Stdout)
 				}
 			}()
 			c.run(shift{standIn{t, h, version == "4.16"}})
@@ -278,7 +278,7 @@ func (s shift) encryption() {
 		s.t.Errorf("verify does not lead from the folder to its snapshot: %s", a.Stderr)
 	}
 	for range 2 {
-		s.must(s.h.RotateKeys(s.t.Context()))
+		s.must(s.h.OpenShift.RotateKeys(s.t.Context()))
 	}
 	if s.old { // its script brings the old keys back
 		s.run("restore", "--snapshot", backup)
@@ -295,9 +295,9 @@ func (s shift) encryption() {
 func (s shift) gone() {
 	before := s.keys("master-1")
 	s.on("1", `echo '{"apiVersion":"v1","kind":"Node","metadata":{"name":"worker-1"}}' | oc create --validate=false -f -`)
-	known, err := s.h.PendingCSR(s.t.Context(), "worker-1")
+	known, err := s.h.OpenShift.PendingCSR(s.t.Context(), "worker-1")
 	s.must(err)
-	stranger, err := s.h.PendingCSR(s.t.Context(), "stranger")
+	stranger, err := s.h.OpenShift.PendingCSR(s.t.Context(), "stranger")
 	s.must(err)
 	s.on("1", `cluster-backup.sh /root/backup`)
 	s.must(s.h.Break(s.t.Context(), "dead-node", "master-3"))
@@ -305,9 +305,9 @@ func (s shift) gone() {
 	s.run("remove", "--node", "master-3")
 	s.on("1", guardIsOn+`; [ "$(ctl member list | wc -l)" = 2 ]`)
 
-	s.must(s.h.ListAgain())
+	s.must(s.h.Workstation.ListMachines())
 	s.must(s.h.PowerCut("master-2"))
-	s.must(s.h.CableOut(s.t.Context(), "master-2"))
+	s.must(s.h.Network.CableOut(s.t.Context(), "master-2"))
 	s.run("backup")
 	s.run("restore", "--snapshot", "master-1:/root/backup", "--gone", "master-2,master-3")
 	s.on("1", guardIsOn+`; running etcdctl; refused NotFound oc get node master-2; oc get csr `+stranger+` | grep Pending`)

@@ -51,10 +51,10 @@ func TestGoneInPods(t *testing.T) {
 		t.Errorf("afterwards the cluster is %s with %d members", d.State, len(d.Members))
 	}
 	maps.Copy(before, written)
-	if err := h.ListAgain(); err != nil {
+	if err := h.Workstation.ListMachines(); err != nil {
 		t.Fatal(err)
 	}
-	if err := h.CableIn(t.Context(), dead); err != nil {
+	if err := h.Network.CableIn(t.Context(), dead); err != nil {
 		t.Fatal(err)
 	}
 	if err := h.Boot(t.Context(), dead); err != nil {

@@ -93,18 +93,18 @@ func TestRebuildUnits(t *testing.T) {
 
 	h.must(h.Reinstall(ctx, h.Nodes()...))
 	h.expect(3, rebuild...) // Nobody confirms the new host keys.
-	h.must(h.TrustHostKeys())
+	h.must(h.Workstation.TrustHostKeys())
 	plan := filepath.Join(t.TempDir(), "plan.json")
 	h.expect(0, "plan", "rebuild", "--snapshot", dir, "--out", plan)
 	t.Logf("killed at %v", suite.KillAgainAndAgain(t, h.Hosts, plan))
 	h.checkKeys()
 
-	h.must(h.Reinstall(ctx, "master-2"), h.TrustHostKeys())
+	h.must(h.Reinstall(ctx, "master-2"), h.Workstation.TrustHostKeys())
 	h.expect(0, rebuild...)
 	h.must(h.Reboot(ctx, h.Nodes()...))
 	h.checkKeys()
 
-	h.must(h.Reinstall(ctx, h.Nodes()...), h.TrustHostKeys())
+	h.must(h.Reinstall(ctx, h.Nodes()...), h.Workstation.TrustHostKeys())
 	h.expect(0, rebuild...)
 	journals := h.RunFiles("journal.jsonl")
 	h.expect(0, "rollback", filepath.Base(filepath.Dir(journals[len(journals)-1])), "--confirm", h.Cluster(),
@@ -125,7 +125,7 @@ func (h backedUp) rebuildOverPackage(dir string, nodes ...string) {
 		}
 	}
 	ctx, rebuild := h.t.Context(), []string{"rebuild", dir, "--confirm", h.Cluster()}
-	h.must(h.Reinstall(ctx, nodes...), h.TrustHostKeys(), h.InstallPackage(ctx, nodes...))
+	h.must(h.Reinstall(ctx, nodes...), h.Workstation.TrustHostKeys(), h.InstallPackage(ctx, nodes...))
 	checkAdvice("systemctl disable")
 	h.paste(h.expect(3, rebuild...), "systemctl disable", nodes...)
 	checkAdvice(`novatui\s+(plan\s+)?rebuild`)
@@ -165,7 +165,7 @@ systemctl start --no-block etcd`, h.Nodes()...)
 func TestRebuildAtChangedAddress(t *testing.T) {
 	h := startBackedUp(t)
 	old, rebuild := h.Address("master-2"), []string{"rebuild", h.dir, "--confirm", h.Cluster()}
-	h.must(h.Reinstall(t.Context(), h.Nodes()...), h.ChangeAddress(t.Context(), "master-2"), h.TrustHostKeys())
+	h.must(h.Reinstall(t.Context(), h.Nodes()...), h.Network.ChangeAddress(t.Context(), "master-2"), h.Workstation.TrustHostKeys())
 	h.paste(h.expect(3, rebuild...), "ip address add", "master-2")
 	h.expect(0, rebuild...)
 

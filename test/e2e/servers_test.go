@@ -26,7 +26,7 @@ func TestAPIServersLearn(t *testing.T) {
 	if err := h.PowerCut(dead); err != nil {
 		t.Fatal(err)
 	}
-	if err := h.CableOut(t.Context(), dead); err != nil { // its address would still answer
+	if err := h.Network.CableOut(t.Context(), dead); err != nil { // its address would still answer
 		t.Fatal(err)
 	}
 	testkit.WaitUntil(t, 2*time.Minute, "all but "+dead+" are healthy", func() bool { return healthyBut(suite.Diagnose(t, h), dead) })

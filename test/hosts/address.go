@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
-	"strings"
 )
 
 // newAddress gives machines other addresses while they are off the net for a moment, as
@@ -18,7 +17,7 @@ import (
 // any more, for all that it has of it is that address.
 func newAddress(ctx context.Context, h *Hosts, nodes []*node) error {
 	if h.options.Kubeadm {
-		return h.moveMachines(ctx, nodes, spareAddress)
+		return h.Network.moveMachines(ctx, nodes, spareAddress)
 	}
 	for _, n := range nodes {
 		if err := n.stop(ctx); err != nil {
@@ -26,20 +25,21 @@ func newAddress(ctx context.Context, h *Hosts, nodes []*node) error {
 		}
 	}
 	for _, n := range nodes {
-		if err := h.readdress(ctx, n, spareAddress(n)); err != nil {
+		if err := h.Network.readdress(ctx, n, spareAddress(n)); err != nil {
 			return err
 		}
 	}
 	return startAndDie(ctx, nodes, "cannot assign requested address")
 }
 
-// AssignSpareAddress gives a node an unused address. Unlike the fault, it does not wait for the other members.
-func (h *Hosts) AssignSpareAddress(ctx context.Context, name string) error {
-	n, err := h.node(name)
+// ChangeAddress gives a node an unused address, also in the operator's files.
+// Unlike the fault, it does not wait for the other members.
+func (nw *Network) ChangeAddress(ctx context.Context, name string) error {
+	n, err := nw.machines.named(name)
 	if err != nil {
 		return err
 	}
-	return h.readdress(ctx, n, spareAddress(n))
+	return nw.readdress(ctx, n, spareAddress(n))
 }
 
 func spareAddress(n *node) string { return network + strconv.Itoa(111+n.index) }
@@ -50,11 +50,11 @@ func swapAddresses(ctx context.Context, h *Hosts, nodes []*node) error {
 	for i, n := range nodes {
 		next[n] = nodes[(i+1)%len(nodes)].address
 	}
-	return h.moveMachines(ctx, nodes, func(n *node) string { return next[n] })
+	return h.Network.moveMachines(ctx, nodes, func(n *node) string { return next[n] })
 }
 
 // moveMachines switches machines off and on again with other addresses.
-func (h *Hosts) moveMachines(ctx context.Context, nodes []*node, addressOf func(*node) string) error {
+func (nw *Network) moveMachines(ctx context.Context, nodes []*node, addressOf func(*node) string) error {
 	marks := make([]string, len(nodes))
 	for i, n := range nodes {
 		mark, err := n.mark(ctx)
@@ -63,7 +63,7 @@ func (h *Hosts) moveMachines(ctx context.Context, nodes []*node, addressOf func(
 		}
 		marks[i] = mark
 	}
-	if err := h.assignAddresses(ctx, nodes, addressOf); err != nil {
+	if err := nw.assignAddresses(ctx, nodes, addressOf); err != nil {
 		return err
 	}
 	for _, n := range nodes {
@@ -80,7 +80,7 @@ func (h *Hosts) moveMachines(ctx context.Context, nodes []*node, addressOf func(
 }
 
 // readdress gives a machine another address, and tells the operator.
-func (h *Hosts) readdress(ctx context.Context, n *node, address string) error {
+func (nw *Network) readdress(ctx context.Context, n *node, address string) error {
 	old := n.address
 	if old == address {
 		return nil
@@ -92,25 +92,24 @@ func (h *Hosts) readdress(ctx context.Context, n *node, address string) error {
 	}
 	// The ARP caches may still have the machine that had the address before.
 	err = errors.Join(err, run(ctx, "ip", "neigh", "flush", "to", address))
-	for _, other := range h.nodes {
+	for _, other := range nw.nodes {
 		err = errors.Join(err, run(ctx, "ip", "-n", other.space(), "neigh", "flush", "to", address))
 	}
 	if err != nil {
 		return fmt.Errorf("giving %s the address %s: %w", n.name, address, err)
 	}
 	n.address = address
-	h.knownHosts = strings.ReplaceAll(h.knownHosts, old+" ", address+" ")
-	return h.layCluster()
+	return nw.workstation.noteMove(old, address)
 }
 
 // assignAddresses goes by way of the spare addresses, so that no two machines have the same one meanwhile.
-func (h *Hosts) assignAddresses(ctx context.Context, nodes []*node, addressOf func(*node) string) error {
+func (nw *Network) assignAddresses(ctx context.Context, nodes []*node, addressOf func(*node) string) error {
 	for _, next := range []func(*node) string{spareAddress, addressOf} {
 		for _, n := range nodes {
 			if n.address == addressOf(n) {
 				continue
 			}
-			if err := h.readdress(ctx, n, next(n)); err != nil {
+			if err := nw.readdress(ctx, n, next(n)); err != nil {
 				return err
 			}
 		}
@@ -119,6 +118,6 @@ func (h *Hosts) assignAddresses(ctx context.Context, nodes []*node, addressOf fu
 }
 
 // formerAddresses gives every machine its first address back.
-func (h *Hosts) formerAddresses(ctx context.Context) error {
-	return h.assignAddresses(ctx, h.nodes, func(n *node) string { return newNode(n.place, n.index).address })
+func (nw *Network) formerAddresses(ctx context.Context) error {
+	return nw.assignAddresses(ctx, nw.nodes, func(n *node) string { return newNode(n.place, n.index).address })
 }

@@ -12,6 +12,8 @@ import (
 	"net/http"
 	"strings"
 	"time"
+
+	"github.com/novatui/novatui/app/practice/lab/etcdnode"
 )
 
 // Where kubeadm has the things of the API server.
@@ -110,21 +112,21 @@ status: {}
 `
 
 // layAPIServer writes the API server of a node, and with what its kubelet goes there.
-func (h *Hosts) layAPIServer(l *layer, n *node) {
+func (i podInstaller) layAPIServer(l *layer, n *node) {
 	etcd := []string{"https://127.0.0.1:2379"}
-	if h.options.ListMembers {
+	if i.options.ListMembers {
 		etcd = nil
-		for _, m := range h.nodes {
+		for _, m := range i.nodes {
 			etcd = append(etcd, m.clientURL())
 		}
 	}
-	l.write(apiManifestPath, strings.NewReplacer("ADDRESS", n.address, "IMAGE", apiServerImage(h.options.kubernetes()),
+	l.write(apiManifestPath, strings.NewReplacer("ADDRESS", n.address, "IMAGE", apiServerImage(i.options.kubernetes()),
 		"ETCD", strings.Join(etcd, ",")).Replace(apiManifest), 0o600)
 	for name, hosts := range map[string][]string{
 		"apiserver":             {"kubernetes", "localhost", n.name, "127.0.0.1", n.address, "10.96.0.1"},
 		"apiserver-etcd-client": nil,
 	} {
-		cert, key, err := h.authority.Issue("kube-"+name, hosts...)
+		cert, key, err := i.authority.Issue("kube-"+name, hosts...)
 		if err != nil {
 			l.err = err
 			return
@@ -132,10 +134,10 @@ func (h *Hosts) layAPIServer(l *layer, n *node) {
 		l.write(apiDir+"/"+name+".crt", string(cert), 0o644)
 		l.write(apiDir+"/"+name+".key", string(key), 0o600)
 	}
-	l.write(apiDir+"/ca.crt", string(h.authority.PEM), 0o644) // kubeadm has another one beside etcd's
-	h.layAuthorityKey(l, apiDir+"/ca.key")
-	l.write(apiDir+"/sa.key", h.serviceKey, 0o600)
-	l.write(apiDir+"/tokens.csv", h.tokens(), 0o600)
+	l.write(apiDir+"/ca.crt", string(i.authority.PEM), 0o644) // kubeadm has another one beside etcd's
+	l.authorityKey(i.authority, apiDir+"/ca.key")
+	l.write(apiDir+"/sa.key", i.serviceKey, 0o600)
+	l.write(apiDir+"/tokens.csv", i.nodes.tokens(), 0o600)
 	l.write(kubeletConf, `apiVersion: v1
 kind: Config
 clusters: [{name: k, cluster: {server: "https://`+n.address+`:6443", certificate-authority: `+pkiDir+`/ca.crt}}]
@@ -143,15 +145,6 @@ users: [{name: k, user: {token: `+n.name+`}}]
 contexts: [{name: k, context: {cluster: k, user: k}}]
 current-context: k
 `, 0o600)
-}
-
-// tokens lets the administrator and the kubelets in.
-func (h *Hosts) tokens() string {
-	tokens := adminToken + ",admin,admin,system:masters\n"
-	for _, m := range h.nodes {
-		tokens += fmt.Sprintf("%[1]s,system:node:%[1]s,%[1]s,system:nodes\n", m.name)
-	}
-	return tokens
 }
 
 // apiOff stops the API server of a node: without etcd it answers nothing, and its kubelet
@@ -169,17 +162,19 @@ func (n *node) apiOn(ctx context.Context) error {
 
 // API is a client of the Kubernetes API servers, with an administrator's rights.
 type API struct {
-	h      *Hosts
+	nodes  machineList
 	client *http.Client
 }
 
 // API makes a client that connects from the operator's namespace.
-func (h *Hosts) API() *API {
+func (h *Hosts) API() *API { return newAPI(h.options.place(), h.nodes, h.authority) }
+
+func newAPI(p place, nodes machineList, authority *etcdnode.Authority) *API {
 	pool := x509.NewCertPool()
-	pool.AppendCertsFromPEM(h.authority.PEM)
-	return &API{h: h, client: &http.Client{Transport: &http.Transport{
+	pool.AppendCertsFromPEM(authority.PEM)
+	return &API{nodes: nodes, client: &http.Client{Transport: &http.Transport{
 		DialContext: func(ctx context.Context, _, address string) (net.Conn, error) {
-			return h.options.place().dial(ctx, address)
+			return p.dial(ctx, address)
 		},
 		TLSClientConfig: &tls.Config{RootCAs: pool, MinVersion: tls.VersionTLS12},
 	}}}
@@ -191,7 +186,7 @@ func (a *API) Close() { a.client.CloseIdleConnections() }
 // Ask sends a request to the API server of a node, counted from 0. What it patches is applied, as
 // kubectl apply --server-side does. Whoever calls it closes the body.
 func (a *API) Ask(ctx context.Context, node int, method, path string, body io.Reader) (*http.Response, error) {
-	r, err := http.NewRequestWithContext(ctx, method, "https://"+a.h.nodes[node%len(a.h.nodes)].address+":6443"+path, body)
+	r, err := http.NewRequestWithContext(ctx, method, "https://"+a.nodes[node%len(a.nodes)].address+":6443"+path, body)
 	if err != nil {
 		return nil, fmt.Errorf("asking an API server: %w", err)
 	}
@@ -211,7 +206,7 @@ func (a *API) Ask(ctx context.Context, node int, method, path string, body io.Re
 func (h *Hosts) apiReady(ctx context.Context) error {
 	api := h.API()
 	defer api.Close()
-	return h.each(func(n *node) error {
+	return on(h.nodes, func(n *node) error {
 		ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 		defer cancel()
 		answer, err := api.Ask(ctx, n.index, http.MethodGet, "/readyz", nil)

@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"sync"
 	"time"
@@ -48,23 +47,14 @@ func (h *Hosts) AddPython(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return h.each(func(n *node) error {
+	return on(h.nodes, func(n *node) error {
 		return run(ctx, "cp", "--archive", "--no-target-directory", filepath.Join(layer, "upper/usr"), n.path("/usr"))
 	})
 }
 
-// Operate is any command run where the operator is: in their network, with
-// their files in the working directory (id_ed25519, known_hosts).
-func (h *Hosts) Operate(ctx context.Context, argv ...string) *exec.Cmd {
-	c := inSpace(ctx, h.options.place().operator(), argv...)
-	c.Dir = h.options.place().operatorDir()
-	c.Env = append(os.Environ(), "HOME="+c.Dir, "LC_ALL=C.UTF-8", "SSH_AUTH_SOCK=")
-	return c
-}
-
 // Address is where a node is reached from the operator's network.
 func (h *Hosts) Address(name string) string {
-	n, err := h.node(name)
+	n, err := h.machines.named(name)
 	if err != nil {
 		return ""
 	}
@@ -73,11 +63,11 @@ func (h *Hosts) Address(name string) string {
 
 // Client is etcd's own client of one node's member.
 func (h *Hosts) Client(name string) (*clientv3.Client, error) {
-	n, err := h.node(name)
+	n, err := h.machines.named(name)
 	if err != nil {
 		return nil, err
 	}
-	return h.client(n)
+	return h.members.client(n)
 }
 
 // Answers waits until some member answers a read that needs a quorum.
@@ -89,7 +79,7 @@ func (h *Hosts) Answers(ctx context.Context) error {
 	for _, n := range h.nodes {
 		wg.Go(func() { // ends with ctx, or with its answer
 			answered <- until(ctx, func() error {
-				c, err := h.client(n)
+				c, err := h.members.client(n)
 				if err != nil {
 					return err
 				}

@@ -69,7 +69,7 @@ ExecStop=/usr/bin/podman stop etcd
 `
 
 // inContainer is that form on a node. The certificates have other paths in the container.
-func (h *Hosts) inContainer(n *node, all map[string]string) laidForm {
+func (i unitInstaller) inContainer(n *node, all map[string]string) laidForm {
 	text := ""
 	for name, value := range all {
 		text += name + "=" + strings.ReplaceAll(value, "/etc/ssl/etcd/", "/etc/ssl/certs/") + "\n"
@@ -77,7 +77,7 @@ func (h *Hosts) inContainer(n *node, all map[string]string) laidForm {
 	n.binds = map[string]string{containersDir: filepath.Join(n.dir, "containers")}
 	return laidForm{
 		unit: etcdUnit, data: dataDir, bin: "/usr/local/bin",
-		file: strings.ReplaceAll(containerUnit, "@IMAGE@", etcdnode.EtcdImage(h.options.version(n.index))),
+		file: strings.ReplaceAll(containerUnit, "@IMAGE@", etcdnode.EtcdImage(i.options.version(n.index))),
 		files: map[string]string{
 			"/etc/containers/containers.conf": "[containers]\nkeyring = false\n", // systemd-nspawn allows none
 			"/etc/etcd/etcd.env":              text, "/etc/systemd/system/etcd-image.service": loadUnit,

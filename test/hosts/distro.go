@@ -12,7 +12,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
@@ -37,7 +36,7 @@ func (k *Kit) StartServers(ctx context.Context, o Options) (*Servers, error) {
 	err := errors.Join(o.place().sweep(), s.boot(ctx))
 	if err == nil {
 		if err = s.form(ctx); err != nil {
-			err = fmt.Errorf("%w%s", err, s.h.lastWords())
+			err = fmt.Errorf("%w%s", err, s.h.nodes.lastWords())
 		}
 	}
 	if err != nil {
@@ -52,7 +51,7 @@ func (s *Servers) boot(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	h.root = filepath.Join(base, "root")
+	h.disks = disks{h.options, filepath.Join(base, "root")}
 	embedded, err := h.kit.embeddedLayer(ctx, o.Distro)
 	if err != nil {
 		return err
@@ -77,13 +76,13 @@ func (s *Servers) boot(ctx context.Context) error {
 	for i := range o.nodes() {
 		n := newNode(o.place(), i)
 		n.images = images
-		h.nodes, h.programs = append(h.nodes, n), append(h.programs, own+":"+embedded+":"+curl)
+		h.add(n, own+":"+embedded+":"+curl)
 	}
 	o.place().raiseCPUWeight()
 	if err := h.layAll(ctx); err != nil {
 		return err
 	}
-	return errors.Join(h.each(func(n *node) error { return n.addDefaultRoute(ctx) }), h.fresh(ctx))
+	return errors.Join(on(h.nodes, func(n *node) error { return n.addDefaultRoute(ctx) }), h.fresh(ctx))
 }
 
 // addDefaultRoute lets Kubernetes' programs detect the node's address.
@@ -118,7 +117,7 @@ func (s *Servers) form(ctx context.Context) error {
 	if err = errors.Join(err, on(s.h.nodes[1:], func(n *node) error { return s.install(ctx, n, token) })); err != nil {
 		return err
 	}
-	return s.h.each(func(n *node) error {
+	return on(s.h.nodes, func(n *node) error {
 		return until(ctx, func() error {
 			if err := s.checkListening(ctx, n, "6443"); err != nil {
 				return err
@@ -183,16 +182,16 @@ func (s *Servers) PowerCut(names ...string) error { return s.h.PowerCut(names...
 
 // Operate returns a command that runs in the operator's network and home, where novatui.yaml describes the cluster.
 func (s *Servers) Operate(ctx context.Context, argv ...string) *exec.Cmd {
-	return s.h.operateWithState(ctx, argv...)
+	return s.h.Workstation.operateWithState(ctx, argv...)
 }
 
 // Move reboots a node with another address, which the operator's files get too.
 func (s *Servers) Move(ctx context.Context, name string) error {
-	n, err := s.h.node(name)
+	n, err := s.h.machines.named(name)
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(n.off(), s.h.readdress(ctx, n, network+strconv.Itoa(111+n.index)), n.addDefaultRoute(ctx)); err != nil {
+	if err := errors.Join(n.off(), s.h.Network.readdress(ctx, n, spareAddress(n)), n.addDefaultRoute(ctx)); err != nil {
 		return err
 	}
 	return s.h.Boot(ctx, name)
@@ -200,7 +199,7 @@ func (s *Servers) Move(ctx context.Context, name string) error {
 
 // EtcdClient returns etcd's own client of a node's member. It connects to the node's loopback, with the node's certificate.
 func (s *Servers) EtcdClient(name string) (*clientv3.Client, error) {
-	n, err := s.h.node(name)
+	n, err := s.h.machines.named(name)
 	if err != nil {
 		return nil, err
 	}

@@ -92,48 +92,54 @@ rm -f "$data"/agent/pod-manifests/etcd.yaml "$data"/agent/pod-manifests/kube-api
 exit 0
 `
 
+// distroInstaller writes the servers of K3s, RKE2 or k0s.
+type distroInstaller struct {
+	options Options
+	first   *node // which the others join
+}
+
 // layServer writes what the vendor's installer and an administrator leave on a node. The unit is not enabled yet.
-func (h *Hosts) layServer(l *layer, n *node) {
-	paths := h.options.distroPaths()
+func (i distroInstaller) layServer(l *layer, n *node) {
+	paths := i.options.distroPaths()
 	n.runs, n.unit, n.data = bySystemd, paths.Unit, paths.EtcdDir
 	l.dirs("/usr/local/bin")
-	switch h.options.Distro {
+	switch i.options.Distro {
 	case K3s:
-		h.layK3s(l, n, paths)
+		i.layK3s(l, n, paths)
 	case RKE2:
-		h.layRKE2(l, n, paths)
+		i.layRKE2(l, n, paths)
 	case K0s:
-		h.layK0s(l, n, paths)
+		i.layK0s(l, n, paths)
 	}
-	if h.options.Distro == RKE2 || h.options.Distro == K3s && h.options.VendorBinary != "" {
+	if i.options.Distro == RKE2 || i.options.Distro == K3s && i.options.VendorBinary != "" {
 		layForKubelet(l, n, paths)
 	}
-	if h.options.VendorImages != "" {
-		l.do(func() error { return os.CopyFS(l.dir+paths.DataDir+"/agent/images", os.DirFS(h.options.VendorImages)) })
+	if i.options.VendorImages != "" {
+		l.do(func() error { return os.CopyFS(l.dir+paths.DataDir+"/agent/images", os.DirFS(i.options.VendorImages)) })
 	}
 }
 
 // layK3s writes all settings to config.yaml, or, if customized, passes most as install.sh does.
-func (h *Hosts) layK3s(l *layer, n *node, paths DistroPaths) {
+func (i distroInstaller) layK3s(l *layer, n *node, paths DistroPaths) {
 	const envFile = "/etc/systemd/system/k3s.service.env"
-	server := "https://" + h.nodes[0].address + ":6443"
+	server := "https://" + i.first.address + ":6443"
 	config, env, flags := "token: "+ServerToken+"\n", "", []string{}
 	switch {
-	case h.options.Customized:
+	case i.options.Customized:
 		config, env = "write-kubeconfig-mode: \"0600\"\nnode-name: overridden\n", "K3S_TOKEN='"+ServerToken+"'\n"
 		flags = []string{"--data-dir", paths.DataDir, "--etcd-arg=quota-backend-bytes=4294967296"}
 		l.write(paths.ConfigFile+".d/10-node.yaml", "\"node-name\": "+n.name+"\ntls-san+:\n  - k3s.example\n", 0o600)
 		if n.index > 0 {
 			flags = append(flags, "--server", server)
-		} else if !h.options.SQLite {
+		} else if !i.options.SQLite {
 			flags = append(flags, "--cluster-init")
 		}
 	case n.index > 0:
 		config += "server: " + server + "\n"
-	case !h.options.SQLite:
+	case !i.options.SQLite:
 		config += "cluster-init: true\n"
 	}
-	if h.options.Hardened {
+	if i.options.Hardened {
 		const policy = "/etc/rancher/k3s/audit.yaml"
 		l.write(policy, "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: Metadata, resources: [{resources: [secrets]}]}]\n", 0o600)
 		config += "secrets-encryption: true\nkube-apiserver-arg:\n- audit-policy-file=" + policy + "\n- audit-log-path=" + paths.DataDir + "/server/logs/audit.log\n"
@@ -148,11 +154,11 @@ func (h *Hosts) layK3s(l *layer, n *node, paths DistroPaths) {
 	l.link("k3s", "/usr/local/bin/kubectl")
 }
 
-func (h *Hosts) layRKE2(l *layer, n *node, paths DistroPaths) {
+func (i distroInstaller) layRKE2(l *layer, n *node, paths DistroPaths) {
 	const units = "/usr/local/lib/systemd/system/"
-	config, server := "token: "+ServerToken+"\n", "https://"+h.nodes[0].address+":9345"
+	config, server := "token: "+ServerToken+"\n", "https://"+i.first.address+":9345"
 	switch {
-	case h.options.Customized:
+	case i.options.Customized:
 		config = "data-dir: " + paths.DataDir + "\n"
 		l.write("/etc/default/rke2-server", "RKE2_TOKEN="+ServerToken+"\n", 0o600)
 		command := "/usr/local/bin/rke2 server --etcd-arg quota-backend-bytes=4294967296"
@@ -182,12 +188,12 @@ func layForKubelet(l *layer, n *node, paths DistroPaths) {
 }
 
 // layK0s writes the node's address into the config, as k0sctl does. Customized leaves k0s to detect it.
-func (h *Hosts) layK0s(l *layer, n *node, paths DistroPaths) {
+func (i distroInstaller) layK0s(l *layer, n *node, paths DistroPaths) {
 	spec := fmt.Sprintf("  api:\n    address: %[1]s\n  storage:\n    type: etcd\n    etcd:\n      peerAddress: %[1]s\n", n.address)
 	switch {
-	case h.options.SQLite:
+	case i.options.SQLite:
 		spec = "  storage:\n    type: kine\n"
-	case h.options.Customized:
+	case i.options.Customized:
 		spec = "  storage:\n    etcd:\n      extraArgs:\n        quota-backend-bytes: \"4294967296\"\n"
 	}
 	l.dirs("/etc/k0s")

@@ -44,7 +44,7 @@ var faults = map[string]func(context.Context, *Hosts, []*node) error{
 // deadNode takes a machine's power, and its cable, since the address of one that is off would
 // still answer here. CableIn and Boot end it.
 func deadNode(ctx context.Context, h *Hosts, n *node) error {
-	return errors.Join(n.off(), h.CableOut(ctx, n.name))
+	return errors.Join(n.off(), h.Network.CableOut(ctx, n.name))
 }
 
 func alone(f func(*node, context.Context) error) func(context.Context, *Hosts, []*node) error {
@@ -82,19 +82,19 @@ func (h *Hosts) Break(ctx context.Context, fault string, names ...string) error 
 		nodes = nil
 	}
 	for _, name := range names {
-		n, err := h.node(name)
+		n, err := h.machines.named(name)
 		if err != nil {
 			return err
 		}
 		nodes = append(nodes, n)
 	}
 	if err := inject(ctx, h, nodes); err != nil {
-		return fmt.Errorf("%s: %w%s", fault, err, h.lastWords())
+		return fmt.Errorf("%s: %w%s", fault, err, h.nodes.lastWords())
 	}
 	if fault == "clock" {
 		return nil // it takes no member down, and may well have hit the leader
 	}
-	return h.settle(ctx, nodes)
+	return h.members.settle(ctx, nodes)
 }
 
 // damaged makes a fault of something that is done to the files of a stopped
@@ -173,7 +173,7 @@ func wipeData(ctx context.Context, h *Hosts, n *node) error {
 	return until(ctx, func() error {
 		asking, cancel := context.WithTimeout(ctx, 3*time.Second)
 		defer cancel()
-		leader, err := h.leaderOf(asking, n)
+		leader, err := h.members.leaderOf(asking, n)
 		if err == nil && leader != n.member {
 			err = fmt.Errorf("it follows %q", leader)
 		}
@@ -204,7 +204,7 @@ func loseQuorum(ctx context.Context, h *Hosts, nodes []*node) error {
 		if slices.Contains(nodes, n) {
 			continue
 		}
-		if err := leaderless(ctx, h, n); err != nil {
+		if err := h.members.leaderless(ctx, n); err != nil {
 			return err
 		}
 	}
@@ -249,7 +249,7 @@ func startAndDie(ctx context.Context, nodes []*node, texts ...string) error {
 // acknowledged what the copy lacks to a leader that still leads; then that
 // leader tells it to commit what it does not have, and it panics.
 func staleData(ctx context.Context, h *Hosts, n *node) error {
-	if err := h.leadElsewhere(ctx, n); err != nil {
+	if err := h.members.leadElsewhere(ctx, n); err != nil {
 		return err
 	}
 	old := filepath.Join(n.dir, "stale")
@@ -262,10 +262,10 @@ func staleData(ctx context.Context, h *Hosts, n *node) error {
 	if err := h.Healthy(ctx); err != nil {
 		return err
 	}
-	if err := h.leadElsewhere(ctx, n); err != nil {
+	if err := h.members.leadElsewhere(ctx, n); err != nil {
 		return err
 	}
-	c, err := h.client(n)
+	c, err := h.members.client(n)
 	if err != nil {
 		return err
 	}

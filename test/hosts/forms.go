@@ -53,7 +53,7 @@ func (f Form) memberOf(n *node) string {
 }
 
 // form lays out etcd in a form. settings are those of its env file elsewhere.
-func (h *Hosts) form(f Form, n *node, settings etcdnode.EnvFile) (laidForm, error) {
+func (i unitInstaller) form(f Form, n *node, settings etcdnode.EnvFile) (laidForm, error) {
 	all := settings.Settings()
 	lines := func(of map[string]string, format string) string {
 		text := ""
@@ -70,7 +70,7 @@ func (h *Hosts) form(f Form, n *node, settings etcdnode.EnvFile) (laidForm, erro
 	l := laidForm{unit: etcdUnit, data: dataDir, bin: "/usr/local/bin", files: map[string]string{}}
 	switch f {
 	case DebianPackage:
-		unit, err := h.debianUnit()
+		unit, err := debianUnit(i.debian)
 		if err != nil {
 			return l, err
 		}
@@ -105,7 +105,7 @@ func (h *Hosts) form(f Form, n *node, settings etcdnode.EnvFile) (laidForm, erro
 		l.file = "User=root\nEnvironmentFile=/etc/etcd.env\nExecStart=/usr/local/bin/etcd\nNotifyAccess=all\n"
 		l.files["/etc/etcd.env"] = settings.String()
 	case Container:
-		l = h.inContainer(n, all)
+		l = i.inContainer(n, all)
 	default:
 		return l, fmt.Errorf("unknown form %q", f)
 	}
@@ -121,18 +121,18 @@ func (h *Hosts) form(f Form, n *node, settings etcdnode.EnvFile) (laidForm, erro
 }
 
 // debianUnit is etcd's unit as Debian's package has it.
-func (h *Hosts) debianUnit() (string, error) {
-	unit, err := os.ReadFile(filepath.Join(h.debian, "lib/systemd/system/etcd.service"))
+func debianUnit(packages string) (string, error) {
+	unit, err := os.ReadFile(filepath.Join(packages, "lib/systemd/system/etcd.service"))
 	if err != nil {
-		unit, err = os.ReadFile(filepath.Join(h.debian, "usr/lib/systemd/system/etcd.service"))
+		unit, err = os.ReadFile(filepath.Join(packages, "usr/lib/systemd/system/etcd.service"))
 	}
 	return string(unit), err
 }
 
 // layForm writes etcd's unit, settings and programs in a form. Nothing is left in /opt/etcd, where novatui
 // would look without being told.
-func (h *Hosts) layForm(l *layer, n *node, f Form) {
-	laid, err := h.form(f, n, h.settings(n))
+func (i unitInstaller) layForm(l *layer, n *node, f Form) {
+	laid, err := i.form(f, n, i.settings(n))
 	if err != nil {
 		l.err = err
 		return
@@ -148,7 +148,7 @@ func (h *Hosts) layForm(l *layer, n *node, f Form) {
 		l.private(top)
 		l.own(etcdID, top)
 	}
-	own, _, _ := strings.Cut(h.programs[n.index], ":")
+	own, _, _ := strings.Cut(n.layers, ":")
 	from := filepath.Join(own, "opt/etcd")
 	programs, err := os.ReadDir(from)
 	l.err = err

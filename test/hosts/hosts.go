@@ -8,12 +8,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
-	"sync"
-	"time"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/novatui/novatui/app/practice/lab/etcdnode"
 )
@@ -23,29 +17,23 @@ const ClusterName = "nova-e2e"
 
 // Hosts are machines that run.
 type Hosts struct {
-	kit        *Kit
-	options    Options
-	root       string   // the nodes' root file system
-	programs   []string // the layers over it, by node: its etcd, and what runs that
-	debian     string   // unpacked Debian packages
-	nodes      []*node
-	spares     []*node // machines without etcd
-	authority  *etcdnode.Authority
-	serviceKey string // signs the tokens of Kubernetes' service accounts
-	publicKey  string
-	knownHosts string
-	program    string // novatui
-	archived   map[string]string
-	archive    string // its path on every node
-	firstCerts pairs  // what etcd begins with on OpenShift
+	Network     *Network
+	Workstation *Workstation
+	OpenShift   *OpenShift // nil without Options.OpenShift
+
+	kit       *Kit
+	options   Options
+	nodes     machineList // the machines with etcd
+	machines  machineList // these, and then the spare ones
+	disks     disks
+	members   members
+	pods      podInstaller
+	debian    string // unpacked Debian packages
+	authority *etcdnode.Authority
+	program   string // novatui
+	archived  map[string]string
+	archive   string // its path on every node
 }
-
-// dataSize is how large the file system of Options.DataMount or VarMount is. etcd's WAL
-// preallocates 64 MB at a time, and a restore needs room beside the old data.
-const dataSize = "900M"
-
-// podsSize is the same where images and logs of containers are on it too.
-const podsSize = "2500M"
 
 // Start boots the hosts with a healthy cluster of some thousand keys, an
 // archive of an earlier state on every node and the operator's files in place.
@@ -68,7 +56,7 @@ func (k *Kit) Start(ctx context.Context, program string, o Options) (*Hosts, err
 	if err != nil {
 		return nil, err
 	}
-	h.root, h.debian = filepath.Join(base, "root"), filepath.Join(base, "debian")
+	h.disks, h.debian = disks{o, filepath.Join(base, "root")}, filepath.Join(base, "debian")
 	for i := range o.nodes() {
 		layers, err := k.layers(ctx, o, o.version(i))
 		if err != nil {
@@ -85,10 +73,12 @@ func (k *Kit) Start(ctx context.Context, program string, o Options) (*Hosts, err
 				layers += ":" + podman
 			}
 		}
-		h.nodes, h.programs = append(h.nodes, n), append(h.programs, layers)
+		h.add(n, layers)
 	}
 	for i := range o.Spare {
-		h.spares = append(h.spares, newNode(o.place(), o.nodes()+i))
+		n := newNode(o.place(), o.nodes()+i)
+		n.spare = true
+		h.machines = append(h.machines, n)
 	}
 	if err := h.start(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("starting hosts: %w", err), h.Down())
@@ -116,6 +106,12 @@ func (k *Kit) layers(ctx context.Context, o Options, version string) (string, er
 	return images + ":" + kubelet + ":" + kubeadm, err
 }
 
+// add adds a machine with etcd, and the layers that have its programs.
+func (h *Hosts) add(n *node, layers string) {
+	n.layers = layers
+	h.nodes, h.machines = append(h.nodes, n), append(h.machines, n)
+}
+
 func (h *Hosts) start(ctx context.Context) error {
 	if err := h.layAll(ctx); err != nil {
 		return err
@@ -134,37 +130,60 @@ func (h *Hosts) layAll(ctx context.Context) (err error) {
 	if h.authority, err = etcdnode.NewAuthority(); err != nil {
 		return err
 	}
-	_, service, err := h.authority.Issue("service accounts")
+	h.members = members{nodes: h.nodes, authority: h.authority}
+	h.Workstation = &Workstation{options: h.options, machines: h.machines}
+	h.Network = &Network{nodes: h.nodes, machines: h.machines, workstation: h.Workstation}
+	platform, err := h.preparePlatform()
 	if err != nil {
 		return err
 	}
-	h.serviceKey = string(service)
 	key, public, err := etcdnode.NewSSHKey("operator")
 	if err != nil {
 		return err
 	}
-	h.publicKey = public
-	if h.options.OpenShift != "" {
-		if h.firstCerts, err = h.missingPairs(h.nodes, nil); err != nil {
-			return err
-		}
-	}
-	for _, n := range h.machines() {
-		if err := h.lay(n); err != nil {
+	system := systemInstaller{options: h.options, machines: h.machines, root: h.disks.root, publicKey: public, platform: platform}
+	for _, n := range h.machines {
+		hostKey, err := system.lay(n)
+		if err != nil {
 			return fmt.Errorf("laying %s: %w", n.name, err)
 		}
+		h.Workstation.knownHosts += n.address + " " + hostKey
 	}
-	if err := h.layOperator(key); err != nil {
+	if err := h.Workstation.layHome(key); err != nil {
 		return err
 	}
-	return layNetwork(ctx, h.options.place(), h.machines())
+	return layNetwork(ctx, h.options.place(), h.machines)
+}
+
+// preparePlatform returns what writes etcd, and what runs it, into the template of a node.
+func (h *Hosts) preparePlatform() (func(*layer, *node), error) {
+	_, serviceKey, err := h.authority.Issue("service accounts")
+	if err != nil {
+		return nil, err
+	}
+	switch o := h.options; {
+	case o.OpenShift != "":
+		installer := &masterInstaller{options: o, nodes: h.nodes, machines: h.machines, authority: h.authority, serviceKey: string(serviceKey)}
+		h.OpenShift = &OpenShift{place: o.place(), nodes: h.nodes, members: h.members, installer: installer, running: &h.kit.operators[o.Place]}
+		installer.firstCerts, err = installer.missingPairs(h.nodes, nil)
+		return installer.layMaster, err
+	case o.Distro != "":
+		return distroInstaller{options: o, first: h.nodes[0]}.layServer, nil
+	case o.blank:
+		return func(l *layer, n *node) { layBlankNode(l, n, o) }, nil
+	case o.Kubeadm:
+		h.pods = podInstaller{options: o, nodes: h.nodes, authority: h.authority, serviceKey: string(serviceKey)}
+		return h.pods.layPod, nil
+	default:
+		return unitInstaller{options: o, nodes: h.nodes, authority: h.authority, debian: h.debian}.layUnit, nil
+	}
 }
 
 // Down switches everything off and removes it.
 func (h *Hosts) Down() error {
 	h.kit.dismiss(h.options.place())
 	var errs []error
-	for _, n := range h.machines() {
+	for _, n := range h.machines {
 		errs = append(errs, n.off())
 	}
 	return errors.Join(append(errs, h.options.place().sweep())...)
@@ -174,31 +193,31 @@ func (h *Hosts) Down() error {
 // and returns when the cluster is healthy.
 func (h *Hosts) Reset(ctx context.Context) error {
 	h.kit.dismiss(h.options.place())
-	if err := on(h.machines(), func(n *node) error { return errors.Join(n.off(), n.unmount()) }); err != nil {
+	if err := on(h.machines, func(n *node) error { return errors.Join(n.off(), n.unmount()) }); err != nil {
 		return err
 	}
-	if err := h.restoreNetwork(ctx); err != nil {
+	if err := h.Network.restore(ctx); err != nil {
 		return err
 	}
 	if err := h.fresh(ctx); err != nil {
 		return err
 	}
-	if err := errors.Join(os.RemoveAll(h.options.place().operatorDir()+"/state"), h.ListAgain()); err != nil {
+	if err := errors.Join(os.RemoveAll(h.options.place().operatorDir()+"/state"), h.Workstation.ListMachines()); err != nil {
 		return err
 	}
 	if err := h.Healthy(ctx); err != nil || h.options.OpenShift == "" {
 		return err
 	}
-	if err := h.each(func(n *node) error { return n.wakeKubelet(ctx) }); err != nil {
+	if err := on(h.nodes, func(n *node) error { return n.wakeKubelet(ctx) }); err != nil {
 		return err
 	}
-	return h.operate(ctx)
+	return h.OpenShift.operate(ctx)
 }
 
 // fresh mounts every node's file systems from its template and boots it.
 func (h *Hosts) fresh(ctx context.Context) error {
-	return on(h.machines(), func(n *node) error {
-		if err := h.mount(ctx, n); err != nil {
+	return on(h.machines, func(n *node) error {
+		if err := h.disks.mount(ctx, n); err != nil {
 			return err
 		}
 		if err := n.boot(); err != nil {
@@ -208,165 +227,18 @@ func (h *Hosts) fresh(ctx context.Context) error {
 	})
 }
 
-// mount makes a node's root: a fresh copy of its template over its etcd over
-// the common root file system.
-func (h *Hosts) mount(ctx context.Context, n *node) error {
-	upper, work, merged := filepath.Join(n.dir, "upper"), filepath.Join(n.dir, "work"), filepath.Join(n.dir, "merged")
-	for _, d := range []string{upper, work} {
-		if err := os.RemoveAll(d); err != nil {
-			return err
-		}
-	}
-	if err := errors.Join(os.MkdirAll(work, 0o755), os.MkdirAll(merged, 0o755)); err != nil {
-		return err
-	}
-	if err := run(ctx, "cp", "--archive", "--sparse=always", "--reflink=auto", n.template(), upper); err != nil {
-		return err
-	}
-	below := h.root
-	if n.index < len(h.programs) {
-		below = h.programs[n.index] + ":" + below
-	}
-	layers := fmt.Sprintf("lowerdir=%s,upperdir=%s,workdir=%s", below, upper, work)
-	if err := unix.Mount("overlay", merged, "overlay", 0, layers); err != nil {
-		return fmt.Errorf("mounting the root of %s: %w", n.name, err)
-	}
-	if h.options.SmallTmp {
-		if err := unix.Mount("tmpfs", n.path("/tmp"), "tmpfs", 0, "size=1m,mode=1777"); err != nil {
-			return fmt.Errorf("mounting the small /tmp of %s: %w", n.name, err)
-		}
-	}
-	switch {
-	case h.options.DataMount && !h.spare(n):
-		return h.mountOwn(ctx, n, dataDir, n.template()+dataDir)
-	case h.options.VarMount:
-		err := h.mountOwn(ctx, n, "/var", h.root+"/var", n.template()+"/var")
-		if err == nil && h.options.Kubeadm {
-			err = n.kubeletFiles()
-		}
-		return err
-	case h.options.Kubeadm:
-		return errors.Join(n.emptyBinds(), n.kubeletFiles(), n.linkImages(ctx))
-	}
-	return errors.Join(n.emptyBinds(), n.linkImages(ctx))
-}
-
-// mountOwn puts a folder on a file system of its own, with what is in some others.
-func (h *Hosts) mountOwn(ctx context.Context, n *node, dir string, from ...string) error {
-	image := filepath.Join(n.dir, "data.img")
-	if err := os.RemoveAll(image); err != nil {
-		return err
-	}
-	size := dataSize
-	if h.options.Kubeadm {
-		size = podsSize
-	}
-	if err := run(ctx, "truncate", "--size="+size, image); err != nil {
-		return err
-	}
-	if err := run(ctx, "mkfs.ext4", "-q", "-m", "0", image); err != nil {
-		return err
-	}
-	if err := run(ctx, "mount", "-o", "loop", image, n.path(dir)); err != nil {
-		return err
-	}
-	for _, f := range from {
-		// The mount point takes the owner and the mode of the directory.
-		if err := run(ctx, "cp", "--archive", "--sparse=always", "--no-target-directory", f, n.path(dir)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (n *node) unmount() error { return unmountBelow(filepath.Join(n.dir, "merged")) }
-
-// machines are the nodes with etcd, and those without.
-func (h *Hosts) machines() []*node { return slices.Concat(h.nodes, h.spares) }
-
-// spare reports whether a machine began without etcd.
-func (h *Hosts) spare(n *node) bool { return slices.Contains(h.spares, n) }
-
-// each runs a function for every node at once and joins their errors.
-func (h *Hosts) each(f func(*node) error) error { return on(h.nodes, f) }
-
-func on(nodes []*node, f func(*node) error) error {
-	errs := make([]error, len(nodes))
-	var wg sync.WaitGroup
-	for i, n := range nodes {
-		wg.Go(func() { errs[i] = f(n) })
-	}
-	wg.Wait()
-	return errors.Join(errs...)
-}
-
 // Healthy waits until every member answers a linearizable read with one and
 // the same leader, and every API server that there is says that it is ready. A member of
 // which the leader was lost takes some seconds.
 func (h *Hosts) Healthy(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, bootTime)
 	defer cancel()
-	err := until(ctx, func() error { return h.healthyNow(ctx) })
+	err := until(ctx, func() error { return h.members.healthyNow(ctx) })
 	if err == nil && h.options.Kubeadm {
 		err = until(ctx, func() error { return h.apiReady(ctx) })
 	}
 	if err != nil {
-		return fmt.Errorf("the cluster does not get healthy: %w%s", err, h.lastWords())
+		return fmt.Errorf("the cluster does not get healthy: %w%s", err, h.nodes.lastWords())
 	}
 	return nil
-}
-
-func (h *Hosts) healthyNow(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
-	defer cancel()
-	leaders := make([]uint64, len(h.nodes))
-	err := h.each(func(n *node) error {
-		c, err := h.client(n)
-		if err != nil {
-			return err
-		}
-		defer func() { _ = c.Close() }()
-		if _, err := c.Get(ctx, "health"); err != nil {
-			return fmt.Errorf("%s: %w", n.name, err)
-		}
-		st, err := c.Status(ctx, n.clientURL())
-		if err != nil {
-			return fmt.Errorf("%s: %w", n.name, err)
-		}
-		leaders[n.index] = st.Leader
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	for _, l := range leaders {
-		if l == 0 || l != leaders[0] {
-			return fmt.Errorf("leaders %x", leaders)
-		}
-	}
-	return nil
-}
-
-// lastWords are the ends of etcd's logs, for an error.
-func (h *Hosts) lastWords() string {
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
-	defer cancel()
-	var b strings.Builder
-	for _, n := range h.nodes {
-		out, err := n.run(ctx, n.runs.last)
-		if err != nil {
-			out = err.Error()
-		}
-		fmt.Fprintf(&b, "\n-- %s\n%s", n.name, out)
-	}
-	return b.String()
-}
-
-func (h *Hosts) node(name string) (*node, error) {
-	for _, n := range h.machines() {
-		if n.name == name {
-			return n, nil
-		}
-	}
-	return nil, fmt.Errorf("there is no node %q", name)
 }

@@ -44,7 +44,7 @@ func (h *Hosts) InitPhases(ctx context.Context) error {
 		said, _ := io.ReadAll(io.LimitReader(answer.Body, 1000))
 		return fmt.Errorf("letting kubeadm's administrators in: %s %s", answer.Status, said)
 	}
-	return h.each(func(n *node) error {
+	return on(h.nodes, func(n *node) error {
 		_, err := n.run(ctx, initPhases, n.address, h.options.kubernetes())
 		return err
 	})

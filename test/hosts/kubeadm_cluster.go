@@ -47,8 +47,8 @@ func (c *Kubeadm) start(ctx context.Context, seed string) error {
 		return err
 	}
 	c.saved = saved
-	return h.each(func(n *node) error {
-		if err := errors.Join(n.unmount(), h.mount(ctx, n)); err != nil {
+	return on(h.nodes, func(n *node) error {
+		if err := errors.Join(n.unmount(), h.disks.mount(ctx, n)); err != nil {
 			return err
 		}
 		err := run(ctx, "sh", "-euc", restoreNode, "restore", saved, n.name, n.path(""), n.binds[kubeletDir], n.binds[runtimeDir])
@@ -86,7 +86,7 @@ func (c *Kubeadm) lay(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	h.root = filepath.Join(base, "root")
+	h.disks = disks{h.options, filepath.Join(base, "root")}
 	kubelet, err := k.kubelet(ctx, newestKubernetes)
 	if err != nil {
 		return err
@@ -100,13 +100,13 @@ func (c *Kubeadm) lay(ctx context.Context) error {
 		layers = append(layers, layer)
 	}
 	for i := range h.options.nodes() {
-		h.nodes, h.programs = append(h.nodes, newNode(h.options.place(), i)), append(h.programs, strings.Join(layers, ":"))
+		h.add(newNode(h.options.place(), i), strings.Join(layers, ":"))
 	}
 	if err := h.layAll(ctx); err != nil {
 		return err
 	}
 	// kubeadm, the kubelet and the API server look for a default route.
-	err = h.each(func(n *node) error { return n.addDefaultRoute(ctx) })
+	err = on(h.nodes, func(n *node) error { return n.addDefaultRoute(ctx) })
 	if err == nil && len(h.nodes) > 1 {
 		c.balancer, err = startBalancer(h.options.place(), h.nodes)
 	}
@@ -116,7 +116,7 @@ func (c *Kubeadm) lay(ctx context.Context) error {
 // findSaved returns the directory of the saved cluster, and sets one up if there is none.
 func (c *Kubeadm) findSaved(ctx context.Context, seed string) (string, error) {
 	name := fmt.Sprintf("cluster-of-%d", len(c.h.nodes))
-	recipe := c.h.programs[0] + kubeadmInit + kubeadmJoin + stopControllers + releaseLeases + stopPods + saveNode + seed
+	recipe := c.h.nodes[0].layers + kubeadmInit + kubeadmJoin + stopControllers + releaseLeases + stopPods + saveNode + seed
 	setUp := func(ctx context.Context, dir string) error { return c.setUp(ctx, seed, dir) }
 	dir, err := c.h.kit.cached(ctx, name, recipe, setUp)
 	if err != nil {
@@ -158,7 +158,7 @@ func (c *Kubeadm) Exec(ctx context.Context, name string, argv ...string) (string
 
 // Path returns a file of a node as this machine sees it.
 func (c *Kubeadm) Path(name, path string) string {
-	if n, err := c.h.node(name); err == nil {
+	if n, err := c.h.machines.named(name); err == nil {
 		if rest, ok := strings.CutPrefix(path, kubeletDir); ok {
 			return n.binds[kubeletDir] + rest
 		}
@@ -169,7 +169,7 @@ func (c *Kubeadm) Path(name, path string) string {
 // ProcDir returns a node's /proc as this machine sees it. It does not exist while the node is off.
 func (c *Kubeadm) ProcDir(name string) string {
 	pid := 0
-	if n, err := c.h.node(name); err == nil {
+	if n, err := c.h.machines.named(name); err == nil {
 		pid, _ = n.leader() // No process has the number 0.
 	}
 	return fmt.Sprintf("/proc/%d/root/proc", pid)
@@ -188,14 +188,5 @@ func (c *Kubeadm) Dial(ctx context.Context, address string) (net.Conn, error) {
 
 // Operate returns a command that runs in the operator's network and home, where novatui.yaml describes the cluster.
 func (c *Kubeadm) Operate(ctx context.Context, argv ...string) *exec.Cmd {
-	return c.h.operateWithState(ctx, argv...)
-}
-
-// operateWithState is Operate with novatui's files below the operator's home.
-func (h *Hosts) operateWithState(ctx context.Context, argv ...string) *exec.Cmd {
-	command := h.Operate(ctx, argv...)
-	state := filepath.Join(command.Dir, "state")
-	command.Env = append(command.Env, "XDG_STATE_HOME="+state, "XDG_CONFIG_HOME="+state, "XDG_CACHE_HOME="+state)
-	command.WaitDelay = 5 * time.Second
-	return command
+	return c.h.Workstation.operateWithState(ctx, argv...)
 }

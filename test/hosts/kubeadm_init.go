@@ -50,8 +50,8 @@ const (
 const loopbackNetwork = `{"cniVersion":"0.3.1","name":"pods","plugins":[{"type":"loopback"}]}`
 
 // layBlankNode writes what the packages of containerd, kubelet and kubeadm leave. The kubelet is not enabled yet.
-func (h *Hosts) layBlankNode(l *layer, n *node) {
-	h.layKubelet(l, n)
+func layBlankNode(l *layer, n *node, o Options) {
+	layKubelet(l, n, o)
 	l.do(func() error { return os.Remove(l.dir + "/etc/systemd/system/multi-user.target.wants/kubelet.service") })
 	l.write("/etc/systemd/system/kubelet.service", packagedKubeletUnit, 0o644)
 	l.write("/etc/systemd/system/kubelet.service.d/10-kubeadm.conf", kubeadmDropIn, 0o644)
@@ -149,7 +149,7 @@ func (c *Kubeadm) setUp(ctx context.Context, seed, dir string) error {
 	script := kubeadmInit
 	for _, n := range c.h.nodes {
 		if _, err := n.sh(ctx, script, n.address, endpoint); err != nil {
-			return fmt.Errorf("%w%s", err, c.h.lastWords())
+			return fmt.Errorf("%w%s", err, c.h.nodes.lastWords())
 		}
 		script = kubeadmJoin
 	}
@@ -164,7 +164,7 @@ func (c *Kubeadm) setUp(ctx context.Context, seed, dir string) error {
 			return err
 		}
 	}
-	err := c.h.each(func(n *node) error {
+	err := on(c.h.nodes, func(n *node) error {
 		return errors.Join(n.off(), run(ctx, "sh", "-euc", saveNode, "save", n.path(""), n.binds[kubeletDir], filepath.Join(dir, n.name)))
 	})
 	return errors.Join(err, run(ctx, "mv", c.h.nodes[0].binds[runtimeDir], filepath.Join(dir, "containerd")))
@@ -172,7 +172,7 @@ func (c *Kubeadm) setUp(ctx context.Context, seed, dir string) error {
 
 // importImages loads the archives of a directory into every node's containerd, and removes the directory.
 func (c *Kubeadm) importImages(ctx context.Context, dir string) error {
-	err := c.h.each(func(n *node) error {
+	err := on(c.h.nodes, func(n *node) error {
 		if err := run(ctx, "cp", "--archive", dir, n.path("/opt/import")); err != nil {
 			return err
 		}

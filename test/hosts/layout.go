@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
-	"syscall"
 
 	"github.com/novatui/novatui/app/practice/lab/etcdnode"
 )
@@ -37,82 +35,50 @@ func (n *node) template() string { return filepath.Join(n.dir, "template") }
 func (n *node) clientURL() string { return "https://" + n.address + ":2379" }
 func (n *node) peerURL() string   { return "https://" + n.address + ":2380" }
 
-// lay writes the template of a node as the vendor's installer leaves it.
-func (h *Hosts) lay(n *node) error {
+// systemInstaller writes what all machines have, whatever runs etcd: their names, users and host keys.
+type systemInstaller struct {
+	options   Options
+	machines  machineList
+	root      string // the common root file system
+	publicKey string // the operator's
+	// platform writes etcd and what runs it.
+	platform func(*layer, *node)
+}
+
+// lay writes the template of a node as the vendor's installer leaves it, and returns its public host key.
+func (i systemInstaller) lay(n *node) (string, error) {
 	l := layer{dir: n.template()}
 	l.dirs(backupDir, "/etc/ssh", "/var/lib", "/home/"+sudoUser+"/.ssh", "/root/.ssh",
 		"/etc/systemd/system/multi-user.target.wants", "/etc/sudoers.d", "/tmp")
-	if !h.spare(n) {
+	if !n.spare {
 		l.private(dataDir)
 	}
 	l.mode("/root", 0o700)
 	l.mode("/tmp", os.ModeSticky|0o777)
 	l.mode("/root/.ssh", 0o700)
 	l.mode("/home/"+sudoUser+"/.ssh", 0o700)
-	h.layUsers(&l, !h.spare(n))
+	i.layUsers(&l, !n.spare)
 	l.write("/etc/hostname", n.name+"\n", 0o644)
-	l.write("/etc/hosts", h.hostsFile(), 0o644)
+	l.write("/etc/hosts", i.machines.hostsFile(), 0o644)
 	l.write("/etc/machine-id", n.machineID(), 0o444)
 	l.write("/etc/systemd/system.conf.d/10-stop-limit.conf", stopLimit, 0o644)
-	switch {
-	case h.spare(n):
+	if n.spare {
 		n.runs = bySystemd
-	case h.options.OpenShift != "":
-		h.layMaster(&l, n)
-	case h.options.Distro != "":
-		h.layServer(&l, n)
-	case h.options.blank:
-		h.layBlankNode(&l, n)
-	case h.options.Kubeadm:
-		h.layPod(&l, n)
-	default:
-		h.layUnit(&l, n)
+	} else {
+		i.platform(&l, n)
 	}
 	private, public, err := etcdnode.NewSSHKey("root@" + n.name)
 	if err != nil {
-		return err
+		return "", err
 	}
 	l.write("/etc/ssh/ssh_host_ed25519_key", string(private), 0o600)
 	l.write("/etc/ssh/ssh_host_ed25519_key.pub", public, 0o644)
-	h.knownHosts += n.address + " " + public
-	return l.err
-}
-
-// layUnit writes etcd's unit, its settings and its certificates.
-func (h *Hosts) layUnit(l *layer, n *node) {
-	n.runs = bySystemd
-	h.layCerts(l, n)
-	if len(h.options.Forms) > 0 {
-		if h.options.EtcdUser {
-			l.own(etcdID, dataDir)
-		}
-		h.layForm(l, n, h.options.Forms[n.index])
-		return
-	}
-	l.write(envPath, h.envFile(n), 0o644)
-	unit := unitPath
-	if h.options.UnitInLib {
-		unit = "/usr/lib/systemd/system/" + etcdUnit
-	}
-	l.write(unit, h.unitFile(), 0o644)
-	l.link(unit, "/etc/systemd/system/multi-user.target.wants/"+etcdUnit)
-	if h.options.SeparateWAL {
-		l.private(walDir)
-	}
-	if h.options.EtcdUser {
-		l.own(etcdID, dataDir)
-		if h.options.SeparateWAL {
-			l.own(etcdID, walDir)
-		}
-	}
-	if h.options.SlowStop {
-		l.write(unitPath+".d/50-slow-stop.conf", "[Service]\nKillSignal=SIGWINCH\nTimeoutStopSec=4s\n", 0o644)
-	}
+	return public, l.err
 }
 
 // layUsers adds the user of etcd, where there is etcd, and the operator's, with the ways in.
-func (h *Hosts) layUsers(l *layer, withEtcd bool) {
-	etc := filepath.Join(h.root, "etc")
+func (i systemInstaller) layUsers(l *layer, withEtcd bool) {
+	etc := filepath.Join(i.root, "etc")
 	passwd, group, shadow := "", "", ""
 	if withEtcd {
 		passwd = fmt.Sprintf("etcd:x:%d:%d::%s:/usr/sbin/nologin\n", etcdID, etcdID, dataDir)
@@ -122,13 +88,13 @@ func (h *Hosts) layUsers(l *layer, withEtcd bool) {
 	l.extend(filepath.Join(etc, "group"), "/etc/group", group+fmt.Sprintf("ops:x:%d:\n", opsID))
 	l.extend(filepath.Join(etc, "shadow"), "/etc/shadow", shadow+"ops:*:19000::::::\n")
 	sudoers := "ops ALL=(ALL) NOPASSWD: ALL\n"
-	if h.options.SecurePath {
+	if i.options.SecurePath {
 		sudoers += "Defaults secure_path=/sbin:/bin:/usr/sbin:/usr/bin\n"
 	}
 	l.write("/etc/sudoers.d/ops", sudoers, 0o440)
 	for _, home := range []string{"/root", "/home/" + sudoUser} {
-		l.write(home+"/.ssh/authorized_keys", h.publicKey, 0o600)
-		if h.options.NoisyShell {
+		l.write(home+"/.ssh/authorized_keys", i.publicKey, 0o600)
+		if i.options.NoisyShell {
 			// bash reads it for commands of sshd too.
 			l.write(home+"/.bashrc", "echo 'Welcome to '\"$(hostname)\"'!'; printf '{\"x\":1}\\n\\033[31mlast login\\n'; echo warning: noise >&2\n", 0o644)
 		}
@@ -136,80 +102,15 @@ func (h *Hosts) layUsers(l *layer, withEtcd bool) {
 	l.own(opsID, "/home/"+sudoUser, "/home/"+sudoUser+"/.ssh", "/home/"+sudoUser+"/.ssh/authorized_keys")
 }
 
-// layAuthorityKey writes the private key of the authority where the installer leaves it:
+// authorityKey writes the private key of the authority where the installer leaves it:
 // kubespray on the first node, kubeadm on each.
-func (h *Hosts) layAuthorityKey(l *layer, path string) {
-	key, err := h.authority.KeyPEM()
+func (l *layer) authorityKey(authority *etcdnode.Authority, path string) {
+	key, err := authority.KeyPEM()
 	if err != nil {
 		l.err = err
 		return
 	}
 	l.write(path, string(key), 0o600)
-}
-
-// layCerts writes the authority and the pairs under kubespray's names.
-func (h *Hosts) layCerts(l *layer, n *node) {
-	l.write(sslDir+"/ca.pem", string(h.authority.PEM), 0o644)
-	if n.index == 0 {
-		h.layAuthorityKey(l, sslDir+"/ca-key.pem")
-	}
-	for _, kind := range []string{"member", "admin"} {
-		cert, key, err := h.authority.Issue("etcd-"+kind+"-"+n.name, "localhost", n.name, n.member, "127.0.0.1", n.address)
-		if err != nil {
-			l.err = err
-			return
-		}
-		name := sslDir + "/" + kind + "-" + n.name
-		l.write(name+".pem", string(cert), 0o644)
-		l.write(name+"-key.pem", string(key), 0o600)
-		if h.options.EtcdUser && kind == "member" {
-			l.own(etcdID, name+"-key.pem")
-		}
-	}
-}
-
-func (h *Hosts) hostsFile() string {
-	text := "127.0.0.1 localhost\n"
-	for _, n := range h.machines() {
-		text += n.address + " " + n.name + "\n"
-	}
-	return text
-}
-
-// envFile is the node's /etc/etcd.env.
-func (h *Hosts) envFile(n *node) string {
-	return "# Environment file for etcd v" + h.options.version(n.index) + "\n" + h.settings(n).String()
-}
-
-func (h *Hosts) settings(n *node) etcdnode.EnvFile {
-	var cluster []string
-	for _, m := range h.nodes {
-		cluster = append(cluster, m.member+"="+m.peerURL())
-	}
-	file := etcdnode.EnvFile{
-		Node: n.name, Member: n.member, DataDir: dataDir, CertDir: sslDir, ClientURL: n.clientURL(),
-		LocalURL: "https://127.0.0.1:2379", PeerURL: n.peerURL(), InitialCluster: strings.Join(cluster, ","),
-	}
-	if h.options.SeparateWAL {
-		file.WALDir = walDir
-	}
-	return file
-}
-
-// unitFile allows no more open files than this machine grants. The stop limit is
-// systemd's default, which stopLimit changes for all else.
-func (h *Hosts) unitFile() string {
-	file := etcdnode.UnitFile{
-		User: "root", EnvFile: envPath, Program: "/opt/etcd/etcd", StopTimeout: "90s", OpenFiles: 40000,
-	}
-	if h.options.EtcdUser {
-		file.User = etcdUser
-	}
-	var granted syscall.Rlimit
-	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &granted); err == nil {
-		file.OpenFiles = min(file.OpenFiles, granted.Max)
-	}
-	return file.String()
 }
 
 // layer writes files below a folder; the first error stays.

@@ -14,19 +14,19 @@ import (
 
 // settle waits until the members that were spared agree on a leader, when they
 // are a majority: who looks next should see the fault and not an election.
-func (h *Hosts) settle(ctx context.Context, broken []*node) error {
+func (ms members) settle(ctx context.Context, broken []*node) error {
 	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
-	if len(h.nodes)-len(broken) <= len(h.nodes)/2 {
+	if len(ms.nodes)-len(broken) <= len(ms.nodes)/2 {
 		return nil
 	}
 	return until(ctx, func() error {
-		for _, n := range h.nodes {
+		for _, n := range ms.nodes {
 			if slices.Contains(broken, n) {
 				continue
 			}
 			asking, cancel := context.WithTimeout(ctx, 3*time.Second)
-			leader, err := h.leaderOf(asking, n)
+			leader, err := ms.leaderOf(asking, n)
 			cancel()
 			if err != nil {
 				return err
@@ -47,27 +47,27 @@ func (h *Hosts) settle(ctx context.Context, broken []*node) error {
 // Settled waits until the others have noticed that a node is away, and agree on
 // a leader; cut off from its peers, the node itself has noticed too.
 func (h *Hosts) Settled(ctx context.Context, away string) error {
-	n, err := h.node(away)
+	n, err := h.machines.named(away)
 	if err != nil {
 		return err
 	}
-	if err := h.settle(ctx, []*node{n}); err != nil {
+	if err := h.members.settle(ctx, []*node{n}); err != nil {
 		return err
 	}
 	if n.greeted(ctx) == nil { // otherwise nobody can ask it
-		return leaderless(ctx, h, n)
+		return h.members.leaderless(ctx, n)
 	}
 	return nil
 }
 
 // leaderless waits until a member knows no leader.
-func leaderless(ctx context.Context, h *Hosts, n *node) error {
+func (ms members) leaderless(ctx context.Context, n *node) error {
 	ctx, cancel := context.WithTimeout(ctx, commandTime)
 	defer cancel()
 	err := until(ctx, func() error {
 		asking, cancel := context.WithTimeout(ctx, 2*time.Second)
 		defer cancel()
-		c, err := h.client(n)
+		c, err := ms.client(n)
 		if err != nil {
 			return err
 		}
@@ -86,8 +86,8 @@ func leaderless(ctx context.Context, h *Hosts, n *node) error {
 
 // leaderOf is the member that a node's member takes for the leader; "" when it
 // knows none.
-func (h *Hosts) leaderOf(ctx context.Context, n *node) (string, error) {
-	c, err := h.client(n)
+func (ms members) leaderOf(ctx context.Context, n *node) (string, error) {
+	c, err := ms.client(n)
 	if err != nil {
 		return "", err
 	}
@@ -109,8 +109,8 @@ func (h *Hosts) leaderOf(ctx context.Context, n *node) (string, error) {
 }
 
 // leadElsewhere moves the leadership away from a node.
-func (h *Hosts) leadElsewhere(ctx context.Context, n *node) error {
-	c, err := h.client(n)
+func (ms members) leadElsewhere(ctx context.Context, n *node) error {
+	c, err := ms.client(n)
 	if err != nil {
 		return err
 	}

@@ -32,6 +32,8 @@ type node struct {
 	index        int
 	address      string
 	dir          string // holds upper, work, merged and what is mounted
+	layers       string // what lies over the root file system: its etcd, and what runs that
+	spare        bool   // it began without etcd, and has no layers
 	runs         supervisor
 	unit, data   string                   // etcd's unit and data directory
 	binds        map[string]string        // folders of the node that are not in its root, by their path there

@@ -4,6 +4,7 @@ package hosts
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -93,4 +94,77 @@ func openSocketIn[S any](name string, open func() (S, error)) (S, error) {
 	}()
 	r := <-done
 	return r.socket, r.err
+}
+
+// Network is the cables and the addresses of the machines.
+type Network struct {
+	nodes       machineList
+	machines    machineList // with those that have no etcd
+	workstation *Workstation
+}
+
+// CableOut pulls a node's network cable; CableIn plugs it in again.
+func (nw *Network) CableOut(ctx context.Context, name string) error {
+	return nw.link(ctx, name, "down")
+}
+
+// CableIn undoes CableOut.
+func (nw *Network) CableIn(ctx context.Context, name string) error { return nw.link(ctx, name, "up") }
+
+func (nw *Network) link(ctx context.Context, name, state string) error {
+	n, err := nw.machines.named(name)
+	if err != nil {
+		return err
+	}
+	return run(ctx, "ip", "-n", n.place.operator(), "link", "set", n.port(), state)
+}
+
+// PeersCut cuts nodes off from all other nodes, but not from the operator: what
+// they send to a peer goes to a card that nobody has, and so no connection
+// between them lives or comes about. (Isolated ports of a bridge would only be
+// cut off from one another.)
+func (nw *Network) PeersCut(ctx context.Context, names ...string) error {
+	for _, name := range names {
+		n, err := nw.machines.named(name)
+		if err != nil {
+			return err
+		}
+		for _, peer := range nw.nodes {
+			if peer == n {
+				continue
+			}
+			err := run(ctx, "ip", "-n", n.space(), "neigh", "replace", peer.address, "lladdr", "02:00:00:00:00:01", "dev", "eth0", "nud", "permanent")
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// PeersHealed undoes PeersCut.
+func (nw *Network) PeersHealed(ctx context.Context, names ...string) error {
+	for _, name := range names {
+		n, err := nw.machines.named(name)
+		if err != nil {
+			return err
+		}
+		if err := run(ctx, "ip", "-n", n.space(), "neigh", "flush", "dev", "eth0", "nud", "permanent"); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// restore undoes every CableOut and PeersCut, and gives the first addresses back.
+func (nw *Network) restore(ctx context.Context) error {
+	if err := nw.formerAddresses(ctx); err != nil {
+		return err
+	}
+	for _, n := range nw.nodes {
+		if err := errors.Join(nw.CableIn(ctx, n.name), nw.PeersHealed(ctx, n.name)); err != nil {
+			return err
+		}
+	}
+	return nil
 }

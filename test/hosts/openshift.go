@@ -15,6 +15,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"sync/atomic"
 
 	"github.com/novatui/novatui/app/practice/lab/etcdnode"
 	"github.com/novatui/novatui/test/suite"
@@ -37,13 +38,19 @@ const (
 	OpenShiftBackup = "/home/core/assets/backup"
 )
 
-// OC runs oc on a master, as its administrator.
-func (h *Hosts) OC(ctx context.Context, name string, args ...string) (string, error) {
-	return h.Exec(ctx, name, append([]string{"oc", "--kubeconfig=" + Kubeconfig, "--request-timeout=10s"}, args...)...)
+// OpenShift is the objects and the operators of hosts with Options.OpenShift.
+type OpenShift struct {
+	place     place
+	nodes     machineList
+	members   members
+	installer *masterInstaller
+	running   *atomic.Pointer[operators] // the kit's, which ends them
 }
 
+func (s *OpenShift) api() *API { return newAPI(s.place, s.nodes, s.installer.authority) }
+
 // PendingCSR files the request of a kubelet that has lost its certificate, and gives its name.
-func (h *Hosts) PendingCSR(ctx context.Context, node string) (string, error) {
+func (s *OpenShift) PendingCSR(ctx context.Context, node string) (string, error) {
 	_, key, err := ed25519.GenerateKey(nil)
 	if err != nil {
 		return "", err
@@ -54,7 +61,7 @@ func (h *Hosts) PendingCSR(ctx context.Context, node string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	api := &objects{api: h.API(), as: "system:serviceaccount:openshift-machine-config-operator:node-bootstrapper"}
+	api := &objects{api: s.api(), as: "system:serviceaccount:openshift-machine-config-operator:node-bootstrapper"}
 	defer api.api.Close()
 	name := fmt.Sprintf("csr-%x", request[len(request)-4:])
 	return name, api.create(ctx, "/apis/certificates.k8s.io/v1/certificatesigningrequests", object{
@@ -68,10 +75,10 @@ func (h *Hosts) PendingCSR(ctx context.Context, node string) (string, error) {
 
 // firstBackup makes the new cluster one of OpenShift, and saves it as its administrator would.
 func (h *Hosts) firstBackup(ctx context.Context) error {
-	if err := h.furnishAPI(ctx); err != nil {
+	if err := h.OpenShift.furnishAPI(ctx); err != nil {
 		return fmt.Errorf("making the objects of OpenShift: %w", err)
 	}
-	if err := h.operate(ctx); err != nil {
+	if err := h.OpenShift.operate(ctx); err != nil {
 		return err
 	}
 	n := h.nodes[0]
@@ -93,14 +100,14 @@ func (h *Hosts) firstBackup(ctx context.Context) error {
 // keepMasters keeps the data of all members and the unpacked images, and boots from them.
 func (h *Hosts) keepMasters(ctx context.Context) error {
 	h.kit.dismiss(h.options.place())
-	err := h.each(func(n *node) error {
+	err := on(h.nodes, func(n *node) error {
 		_, err := n.sh(ctx, `[ "$1" = `+oldOpenShift+` ] || until [ -f `+dataDir+`/revision.json ]; do sleep 0.2; done`, h.options.OpenShift)
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	err = h.each(func(n *node) error {
+	err = on(h.nodes, func(n *node) error {
 		if _, err := n.sh(ctx, `systemctl stop kubelet; crictl -t 1m rmp -af; systemctl stop containerd`); err != nil {
 			return err
 		}

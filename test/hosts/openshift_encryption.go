@@ -124,11 +124,11 @@ func (r *rollout) migrate(ctx context.Context) error {
 // RotateKeys lets a week pass on an encrypted OpenShift: a new key writes, and only the one before
 // it is kept, so after two calls the key of an earlier backup is gone. To be quick it restarts all
 // API servers at once.
-func (h *Hosts) RotateKeys(ctx context.Context) error {
-	if err := h.RolledOut(ctx); err != nil {
+func (s *OpenShift) RotateKeys(ctx context.Context) error {
+	if err := s.RolledOut(ctx); err != nil {
 		return err
 	}
-	o := h.kit.operators[h.options.Place].Load()
+	o := s.running.Load()
 	var now operatorObject
 	if err := o.get(ctx, operatorPath(apiOperand.kind), &now); err != nil {
 		return err
@@ -139,5 +139,5 @@ func (h *Hosts) RotateKeys(ctx context.Context) error {
 	}
 	o.rotate.Store(int64(keys[0].Number + 1))
 	defer o.rotate.Store(0)
-	return h.RolledOut(ctx)
+	return s.RolledOut(ctx)
 }

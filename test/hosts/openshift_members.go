@@ -29,7 +29,7 @@ func (r *rollout) observeEtcd(ctx context.Context) error {
 	}
 	var endpoints []string
 	healthy := 0
-	for _, n := range r.h.nodes {
+	for _, n := range r.nodes {
 		m := memberAt(members, n)
 		if m == nil || m.IsLearner {
 			r.well[n.index] = false
@@ -70,7 +70,7 @@ func (r *rollout) members(ctx context.Context) (*clientv3.Client, []*etcdserverp
 	ctx, cancel := context.WithTimeout(ctx, memberTime)
 	defer cancel()
 	lists := make([]*clientv3.MemberListResponse, len(r.etcd))
-	err := r.h.each(func(n *node) (err error) {
+	err := on(r.nodes, func(n *node) (err error) {
 		c := r.etcd[n.index]
 		if c.ActiveConnection().GetState() == connectivity.TransientFailure { // The client would wait for it.
 			return fmt.Errorf("%s does not listen", n.name)
@@ -92,7 +92,7 @@ func (r *rollout) members(ctx context.Context) (*clientv3.Client, []*etcdserverp
 func (r *rollout) admit(ctx context.Context, c *clientv3.Client, members []*etcdserverpb.Member) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*memberTime)
 	defer cancel()
-	for _, n := range r.h.nodes {
+	for _, n := range r.nodes {
 		if m := memberAt(members, n); m != nil && m.IsLearner {
 			return errors.Join(fmt.Errorf("%w the learner on %s", errRolling, n.name), r.promote(ctx, c, n, m))
 		}
@@ -132,10 +132,10 @@ func (r *rollout) observeSecrets(ctx context.Context) error {
 	for _, s := range list.Items {
 		r.certs[s.Name], r.wanted.Secrets = s.Data, append(r.wanted.Secrets, string(s.UID))
 	}
-	if r.held && r.h.options.OpenShift == oldOpenShift {
+	if r.held && r.installer.options.OpenShift == oldOpenShift {
 		return nil
 	}
-	made, err := r.h.missingPairs(r.masters, r.certs)
+	made, err := r.installer.missingPairs(r.masters, r.certs)
 	if err != nil || len(made) == 0 {
 		return err
 	}

@@ -47,7 +47,7 @@ func (c *objects) ask(ctx context.Context, method, path string, body, into any) 
 	if body == nil {
 		sent = nil
 	}
-	nodes, first := c.api.h.nodes, int(c.last.Load())
+	nodes, first := c.api.nodes, int(c.last.Load())
 	for i := range nodes {
 		n := nodes[(first+i)%len(nodes)]
 		var code int
@@ -155,10 +155,10 @@ func definition(group, kind string) object {
 }
 
 // furnishAPI makes the objects that an installed cluster has, and waits for the Nodes.
-func (h *Hosts) furnishAPI(ctx context.Context) (err error) {
+func (s *OpenShift) furnishAPI(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, bootTime)
 	defer cancel()
-	c := &objects{api: h.API()}
+	c := &objects{api: s.api()}
 	defer c.api.Close()
 	create := func(path string, body any) {
 		if err == nil { // A new kind is served only after a moment.
@@ -182,7 +182,7 @@ func (h *Hosts) furnishAPI(ctx context.Context) (err error) {
 	for _, name := range namespaces {
 		create("/api/v1/namespaces", object{"metadata": object{"name": name}})
 	}
-	for name, pair := range h.firstCerts {
+	for name, pair := range s.installer.firstCerts {
 		create(etcdSecrets, tlsSecret(name, pair))
 	}
 	for _, o := range customs {
@@ -195,7 +195,7 @@ func (h *Hosts) furnishAPI(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	return h.each(func(n *node) error {
+	return on(s.nodes, func(n *node) error {
 		return until(ctx, func() error { return c.get(ctx, "/api/v1/nodes/"+n.name, nil) })
 	})
 }
@@ -208,14 +208,14 @@ func tlsSecret(name string, pair map[string][]byte) object {
 }
 
 // missingPairs issues the certificates that some masters lack.
-func (h *Hosts) missingPairs(masters []*node, there pairs) (pairs, error) {
+func (mi *masterInstaller) missingPairs(masters []*node, there pairs) (pairs, error) {
 	made := pairs{}
 	for _, n := range masters {
 		for _, use := range []string{"etcd-peer-", "etcd-serving-", "etcd-serving-metrics-"} {
 			if there[use+n.name] != nil {
 				continue
 			}
-			cert, key, err := h.authority.Issue(use+n.name, "localhost", "127.0.0.1", n.address)
+			cert, key, err := mi.authority.Issue(use+n.name, "localhost", "127.0.0.1", n.address)
 			if err != nil {
 				return nil, err
 			}

@@ -24,13 +24,14 @@ import (
 // without an API server, and a restore takes it back in time.
 type operators struct {
 	*objects
-	h       *Hosts
-	etcd    []*clientv3.Client // by node
-	cancel  context.CancelFunc
-	loops   sync.WaitGroup
-	log     *os.File
-	rotate  atomic.Int64 // the number of the key that RotateKeys waits for
-	unended sync.Map     // the manifests whose installer has failed, and is to run again
+	nodes     machineList
+	installer *masterInstaller
+	etcd      []*clientv3.Client // by node
+	cancel    context.CancelFunc
+	loops     sync.WaitGroup
+	log       *os.File
+	rotate    atomic.Int64 // the number of the key that RotateKeys waits for
+	unended   sync.Map     // the manifests whose installer has failed, and is to run again
 
 	mu     sync.Mutex
 	passes map[string]pass // the last of each loop
@@ -49,15 +50,15 @@ const (
 )
 
 // operate starts the operators, which the kit owns, and waits until they have nothing to do.
-func (h *Hosts) operate(ctx context.Context) (err error) {
+func (s *OpenShift) operate(ctx context.Context) (err error) {
 	life, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	o := &operators{objects: &objects{api: h.API()}, h: h, cancel: cancel, passes: map[string]pass{}}
-	h.kit.operators[h.options.Place].Store(o)
-	if o.log, err = os.Create(h.operatorLog()); err != nil {
+	o := &operators{objects: &objects{api: s.api()}, nodes: s.nodes, installer: s.installer, cancel: cancel, passes: map[string]pass{}}
+	s.running.Store(o)
+	if o.log, err = os.Create(s.operatorLog()); err != nil {
 		return err
 	}
-	for _, n := range h.nodes {
-		c, err := h.client(n)
+	for _, n := range s.nodes {
+		c, err := s.members.client(n)
 		if err != nil {
 			return err
 		}
@@ -66,9 +67,9 @@ func (h *Hosts) operate(ctx context.Context) (err error) {
 	for _, p := range operands {
 		o.loop(life, p.name, func() error { return o.reconcile(life, p) })
 	}
-	missed := make([]int, len(h.nodes))
+	missed := make([]int, len(s.nodes))
 	o.loop(life, "nodes", func() error { return o.tendNodes(life, missed) })
-	return h.RolledOut(ctx)
+	return s.RolledOut(ctx)
 }
 
 // dismiss ends the operators of a place, if it has any.
@@ -117,22 +118,22 @@ func (o *operators) say(format string, args ...any) {
 	fmt.Fprintln(o.log, time.Now().Format("15:04:05.0"), fmt.Sprintf(format, args...))
 }
 
-func (h *Hosts) operatorLog() string { return filepath.Join(h.options.place().dir(), "operators.log") }
+func (s *OpenShift) operatorLog() string { return filepath.Join(s.place.dir(), "operators.log") }
 
 // OperatorLog tells what the operators of OpenShift have done and waited for since the last Reset.
-func (h *Hosts) OperatorLog() string {
-	text, _ := os.ReadFile(h.operatorLog()) // Other hosts have none.
+func (s *OpenShift) OperatorLog() string {
+	text, _ := os.ReadFile(s.operatorLog()) // There is none before they have started.
 	return string(text)
 }
 
-var errNoOpenShift = errors.New("that needs Options.OpenShift")
+var errNoOperators = errors.New("the operators do not run")
 
 // RolledOut waits until the operators of OpenShift have seen all that was changed before, and have
 // nothing left to do: all pods run at their latest revisions, and every master is a voting member.
-func (h *Hosts) RolledOut(ctx context.Context) error {
-	o, asked := h.kit.operators[h.options.Place].Load(), time.Now()
+func (s *OpenShift) RolledOut(ctx context.Context) error {
+	o, asked := s.running.Load(), time.Now()
 	if o == nil {
-		return errNoOpenShift
+		return errNoOperators
 	}
 	ctx, cancel := context.WithTimeout(ctx, bootTime)
 	defer cancel()
@@ -160,7 +161,7 @@ func (o *operators) masters(ctx context.Context) ([]*node, []core.Node, error) {
 	var masters []*node
 	var known []core.Node
 	for _, item := range list.Items {
-		if n, err := o.h.node(item.Name); err == nil {
+		if n, err := o.installer.machines.named(item.Name); err == nil {
 			masters, known = append(masters, n), append(known, item)
 		}
 	}
@@ -232,7 +233,7 @@ func (o *operators) evict(ctx context.Context, name string) error {
 
 // tendPods gives a master its guard, and its pod of OVN, which makes the databases that it misses.
 func (o *operators) tendPods(ctx context.Context, n *node, there []core.Pod) error {
-	image := o.h.options.image("hyperkube")
+	image := o.installer.options.image("hyperkube")
 	guard, ovn := newPod(etcdOperand.namespace(), "etcd-guard-"+n.name, "guard"), newPod(ovnNamespace, "", "ovnkube-node")
 	guard.Spec.Containers = []core.Container{container("guard", image, idle, nil)}
 	ovn.GenerateName = "ovnkube-node-"

@@ -71,41 +71,33 @@ const etcdFlags = `--logger=zap \
 var generational = regexp.MustCompile(`(?s)#old\{\n(.*?)#\}\n|#new\{\n(.*?)#\}\n`)
 
 // script is an embedded script as one master has it.
-func (h *Hosts) script(n *node, name string) string {
-	o, part := h.options, "$2"
+func (mi *masterInstaller) script(n *node, name string) string {
+	o, part := mi.options, "$2"
 	if o.OpenShift == oldOpenShift {
 		part = "$1"
 	}
 	text := strings.ReplaceAll(generational.ReplaceAllString(embedded(name), part), "@FLAGS@", etcdFlags)
 	return strings.NewReplacer("NODE_NAME", n.name, "NODE_ENVVAR_NAME", n.variable(), "@CERTS@", podCertsDir+allCerts,
-		"@CA@", podCertsDir+o.authorities()[0], "@PEER_CA@", podCertsDir+o.authorities()[1], "@SERVERS@", h.clientURLs(),
+		"@CA@", podCertsDir+o.authorities()[0], "@PEER_CA@", podCertsDir+o.authorities()[1], "@SERVERS@", mi.nodes.clientURLs(),
 		"@RELEASE@", releaseImages, "@ETCD_IMAGE@", o.image("etcd"), "@KUBE_IMAGE@", o.image("hyperkube")).Replace(text)
 }
 
 func (n *node) variable() string { return strings.ReplaceAll(n.name, "-", "_") }
 
-func (h *Hosts) clientURLs() string {
-	var urls []string
-	for _, n := range h.nodes {
-		urls = append(urls, n.clientURL())
-	}
-	return strings.Join(urls, ",")
-}
-
 // openShiftQuota is 8 GiB.
 const openShiftQuota = "8589934592"
 
 // etcdEnv is what the containers of etcd's pods and the scripts are told.
-func (h *Hosts) etcdEnv(n *node, in inputs) []core.EnvVar {
+func (mi *masterInstaller) etcdEnv(n *node, in inputs) []core.EnvVar {
 	pair := podCertsDir + allCerts + "/etcd-peer-" + n.name
 	values := map[string]string{
 		"ALL_ETCD_ENDPOINTS": in.Endpoints, "ETCDCTL_ENDPOINTS": in.Endpoints, "ETCDCTL_API": "3",
-		"ETCDCTL_CACERT": podCertsDir + h.options.authorities()[0], "ETCDCTL_CERT": pair + ".crt", "ETCDCTL_KEY": pair + ".key",
+		"ETCDCTL_CACERT": podCertsDir + mi.options.authorities()[0], "ETCDCTL_CERT": pair + ".crt", "ETCDCTL_KEY": pair + ".key",
 		"ETCD_DATA_DIR": dataDir, "ETCD_ELECTION_TIMEOUT": "1000", "ETCD_HEARTBEAT_INTERVAL": "100", "ETCD_ENABLE_PPROF": "true",
-		"ETCD_IMAGE": h.options.image("etcd"), "ETCD_INITIAL_CLUSTER_STATE": "existing",
+		"ETCD_IMAGE": mi.options.image("etcd"), "ETCD_INITIAL_CLUSTER_STATE": "existing",
 		"ETCD_QUOTA_BACKEND_BYTES": openShiftQuota, "ETCD_SOCKET_REUSE_ADDRESS": "true",
 	}
-	for _, m := range h.nodes {
+	for _, m := range mi.nodes {
 		if m == n || slices.Contains(in.Masters, m.name) {
 			of := "NODE_" + m.variable()
 			values[of+"_ETCD_NAME"], values[of+"_ETCD_URL_HOST"], values[of+"_IP"] = m.name, m.address, m.address
@@ -160,48 +152,48 @@ func (p operand) frame(revision int) (*core.Pod, []core.VolumeMount) {
 }
 
 // staticPod is an operand at a revision.
-func (h *Hosts) staticPod(n *node, p operand, revision int, in inputs) *core.Pod {
+func (mi *masterInstaller) staticPod(n *node, p operand, revision int, in inputs) *core.Pod {
 	pod, mounts := p.frame(revision)
 	mounts = append(mounts, volume(pod, "resource-dir", p.folder(revision), resourcesDir))
 	pod.Annotations = map[string]string{"kubectl.kubernetes.io/default-container": p.name}
 	if p != etcdOperand {
 		script := idle
 		if p == apiOperand {
-			script, pod.Labels["apiserver"] = h.script(n, "pods/kube-apiserver"), "true"
+			script, pod.Labels["apiserver"] = mi.script(n, "pods/kube-apiserver"), "true"
 		}
-		pod.Spec.Containers = []core.Container{container(p.name, h.options.image("hyperkube"), script, nil, mounts...)}
+		pod.Spec.Containers = []core.Container{container(p.name, mi.options.image("hyperkube"), script, nil, mounts...)}
 		return pod
 	}
-	image := h.options.image("etcd")
-	env := append(h.etcdEnv(n, in), core.EnvVar{Name: "ETCD_STATIC_POD_VERSION", Value: strconv.Itoa(revision)})
+	image := mi.options.image("etcd")
+	env := append(mi.etcdEnv(n, in), core.EnvVar{Name: "ETCD_STATIC_POD_VERSION", Value: strconv.Itoa(revision)})
 	pod.Spec.InitContainers = []core.Container{container("etcd-resources-copy", image,
 		"cp -p --remove-destination "+podCertsDir+etcdScripts+"/*.sh /usr/local/bin", nil,
 		mounts[0], volume(pod, "usr-local-bin", "/usr/local/bin", "/usr/local/bin"))}
 	pod.Spec.Containers = []core.Container{
-		container("etcdctl", image, idle, env, mounts...), container("etcd", image, h.script(n, "pods/etcd"), env, mounts...),
+		container("etcdctl", image, idle, env, mounts...), container("etcd", image, mi.script(n, "pods/etcd"), env, mounts...),
 	}
-	if h.options.OpenShift != oldOpenShift {
+	if mi.options.OpenShift != oldOpenShift {
 		pod.Spec.Containers = append(pod.Spec.Containers, container("etcd-rev", image, "exec cluster-etcd-operator rev", env, mounts...))
 	}
 	return pod
 }
 
 // restorePod has no container etcdctl, and names no folder of a revision.
-func (h *Hosts) restorePod(n *node, script string, revision int, in inputs) *core.Pod {
+func (mi *masterInstaller) restorePod(n *node, script string, revision int, in inputs) *core.Pod {
 	pod, mounts := etcdOperand.frame(revision)
 	mounts = append(mounts, volume(pod, "backup-dir", "/var/lib/etcd-backup", "/var/lib/etcd-backup/"))
-	env := append(h.etcdEnv(n, in), core.EnvVar{Name: "ETCD_STATIC_POD_REV", Value: strconv.Itoa(revision)})
-	pod.Spec.Containers = []core.Container{container("etcd", h.options.image("etcd"), h.script(n, script), env, mounts...)}
+	env := append(mi.etcdEnv(n, in), core.EnvVar{Name: "ETCD_STATIC_POD_REV", Value: strconv.Itoa(revision)})
+	pod.Spec.Containers = []core.Container{container("etcd", mi.options.image("etcd"), mi.script(n, script), env, mounts...)}
 	return pod
 }
 
 // foundingPod stands in for the installer's bootstrap: no pod of a revision ever founds a cluster.
-func (h *Hosts) foundingPod(n *node, in inputs) *core.Pod {
+func (mi *masterInstaller) foundingPod(n *node, in inputs) *core.Pod {
 	var cluster []string
-	for _, m := range h.nodes {
+	for _, m := range mi.nodes {
 		cluster = append(cluster, m.name+"="+m.peerURL())
 	}
-	pod := h.staticPod(n, etcdOperand, firstRevision, in)
+	pod := mi.staticPod(n, etcdOperand, firstRevision, in)
 	script := &pod.Spec.Containers[1].Command[2]
 	_, rest, _ := strings.Cut(*script, "export ETCD_INITIAL_CLUSTER")
 	*script = "export ETCD_INITIAL_CLUSTER_STATE=new ETCD_INITIAL_CLUSTER=" + strings.Join(cluster, ",") + rest

@@ -74,7 +74,7 @@ var errRolling = errors.New("rolling out")
 
 // reconcile takes one step, and tells what is left to do.
 func (o *operators) reconcile(ctx context.Context, p operand) (err error) {
-	r := &rollout{operators: o, p: p, well: make([]bool, len(o.h.nodes))}
+	r := &rollout{operators: o, p: p, well: make([]bool, len(o.nodes))}
 	if err := o.get(ctx, operatorPath(p.kind), &r.operatorObject); err != nil {
 		return err
 	}
@@ -219,8 +219,8 @@ func (r *rollout) install(ctx context.Context, n *node) error {
 		_, err := n.sh(ctx, embedded("retire"), manifest, "/var/log/pods/"+r.p.namespace()+"_"+r.p.pod+"-"+n.name)
 		return err
 	})
-	r.h.layRevision(&l, n, r.p, s.Latest, s.Inputs, r.certs)
-	l.encode(manifest, json.Marshal, r.h.staticPod(n, r.p, s.Latest, s.Inputs))
+	r.installer.layRevision(&l, n, r.p, s.Latest, s.Inputs, r.certs)
+	l.encode(manifest, json.Marshal, r.installer.staticPod(n, r.p, s.Latest, s.Inputs))
 	if l.err != nil {
 		return fmt.Errorf("installing on %s: %w", n.name, l.err)
 	}

@@ -124,9 +124,9 @@ const containerdConfig = `version = 2
 `
 
 // layKubelet writes what a node needs to run pods.
-func (h *Hosts) layKubelet(l *layer, n *node) {
+func layKubelet(l *layer, n *node, o Options) {
 	n.runs, n.member = byKubelet, n.name
-	if !h.options.VarMount { // an overlay cannot lie on an overlay, which the root of a node is
+	if !o.VarMount { // an overlay cannot lie on an overlay, which the root of a node is
 		n.binds = map[string]string{runtimeDir: filepath.Join(n.dir, "containerd"), kubeletDir: filepath.Join(n.dir, "kubelet")}
 	}
 	wanted := "/etc/systemd/system/multi-user.target.wants/"
@@ -140,15 +140,23 @@ func (h *Hosts) layKubelet(l *layer, n *node) {
 	l.write("/etc/crictl.yaml", "runtime-endpoint: unix:///run/containerd/containerd.sock\nimage-endpoint: unix:///run/containerd/containerd.sock\n", 0o644)
 }
 
+// podInstaller writes etcd and an API server as kubeadm's static pods.
+type podInstaller struct {
+	options    Options
+	nodes      machineList
+	authority  *etcdnode.Authority
+	serviceKey string // signs the tokens of Kubernetes' service accounts
+}
+
 // layPod writes what kubeadm and its packages leave on a node.
-func (h *Hosts) layPod(l *layer, n *node) {
-	h.layKubelet(l, n)
-	l.write(manifestPath, h.manifest(n, len(h.nodes), false), 0o600)
-	h.layAPIServer(l, n)
-	l.write(pkiDir+"/ca.crt", string(h.authority.PEM), 0o644)
-	h.layAuthorityKey(l, pkiDir+"/ca.key")
+func (i podInstaller) layPod(l *layer, n *node) {
+	layKubelet(l, n, i.options)
+	l.write(manifestPath, i.manifest(n, len(i.nodes), false), 0o600)
+	i.layAPIServer(l, n)
+	l.write(pkiDir+"/ca.crt", string(i.authority.PEM), 0o644)
+	l.authorityKey(i.authority, pkiDir+"/ca.key")
 	for _, use := range []string{"server", "peer", "healthcheck-client"} {
-		cert, key, err := h.authority.Issue(n.name, "localhost", n.name, "127.0.0.1", n.address)
+		cert, key, err := i.authority.Issue(n.name, "localhost", n.name, "127.0.0.1", n.address)
 		if err != nil {
 			l.err = err
 			return
@@ -184,24 +192,21 @@ func (n *node) kubeletFiles() error {
 }
 
 // manifest is what kubeadm writes for etcd, where a node joined as one of so many members.
-func (h *Hosts) manifest(n *node, members int, joined bool) string {
+func (i podInstaller) manifest(n *node, members int, joined bool) string {
 	var cluster []string
-	for _, m := range h.nodes[:members] {
+	for _, m := range i.nodes[:members] {
 		cluster = append(cluster, m.name+"="+m.peerURL())
 	}
 	return etcdnode.Manifest{
 		Member: n.name, DataDir: dataDir, CertDir: pkiDir, ClientURL: "https://" + n.address + ":2379", PeerURL: n.peerURL(),
 		LocalURL: "https://127.0.0.1:2379", MetricsPort: 2381, InitialCluster: strings.Join(cluster, ","), Joined: joined,
-		Image: etcdnode.EtcdImage(h.options.version(n.index)),
+		Image: etcdnode.EtcdImage(i.options.version(n.index)),
 	}.String()
 }
 
 // joined gives a node the manifest that it would have had it joined after those before it.
-func (h *Hosts) joined(n *node) error {
-	if !h.options.Kubeadm {
-		return nil
-	}
-	text := h.manifest(n, n.index+1, n.index > 0)
+func (i podInstaller) joined(n *node) error {
+	text := i.manifest(n, n.index+1, n.index > 0)
 	for _, root := range []string{n.template(), n.path("")} {
 		for _, path := range []string{manifestPath, "/root/etcd.yaml"} {
 			if _, err := os.Stat(filepath.Join(root, path)); err != nil {

@@ -14,7 +14,7 @@ import (
 func noSpace(ctx context.Context, h *Hosts, nodes []*node) error {
 	size := int64(0)
 	for _, n := range nodes {
-		c, err := h.client(n)
+		c, err := h.members.client(n)
 		if err != nil {
 			return err
 		}
@@ -41,13 +41,13 @@ func noSpace(ctx context.Context, h *Hosts, nodes []*node) error {
 		}
 	}
 	// A start waits for a quorum.
-	if err := h.each(func(n *node) error { return n.start(ctx) }); err != nil {
+	if err := on(h.nodes, func(n *node) error { return n.start(ctx) }); err != nil {
 		return err
 	}
 	if err := h.Healthy(ctx); err != nil {
 		return err
 	}
-	c, err := h.client(nodes[0])
+	c, err := h.members.client(nodes[0])
 	if err != nil {
 		return err
 	}

@@ -9,8 +9,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strconv"
-	"strings"
 
 	"github.com/novatui/novatui/app/practice/lab/etcdnode"
 )
@@ -41,7 +39,7 @@ func (h *Hosts) Reinstall(ctx context.Context, names ...string) error {
 
 func (h *Hosts) reinstall(ctx context.Context, names []string, firstBoot string, prepare func(*node) error) error {
 	return h.on(names, func(n *node) error {
-		if err := errors.Join(n.off(), n.unmount(), h.mount(ctx, n)); err != nil {
+		if err := errors.Join(n.off(), n.unmount(), h.disks.mount(ctx, n)); err != nil {
 			return fmt.Errorf("wiping %s: %w", n.name, err)
 		}
 		if err := errors.Join(prepare(n), n.newIdentity(), n.boot(), n.up(ctx)); err != nil {
@@ -64,25 +62,12 @@ func (n *node) newIdentity() error {
 }
 
 // TrustHostKeys makes the nodes' present host keys the only ones that the operator knows.
-func (h *Hosts) TrustHostKeys() error {
-	var known strings.Builder
-	for _, n := range h.machines() {
-		public, err := os.ReadFile(n.path(hostKeyPath + ".pub"))
-		if err != nil {
-			return err
-		}
-		known.WriteString(n.address + " " + string(public))
-	}
-	return os.WriteFile(filepath.Join(h.options.place().operatorDir(), "known_hosts"), []byte(known.String()), 0o600)
-}
-
-// TrustHostKeys makes the nodes' present host keys the only ones that the operator knows.
-func (c *Kubeadm) TrustHostKeys() error { return c.h.TrustHostKeys() }
+func (c *Kubeadm) TrustHostKeys() error { return c.h.Workstation.TrustHostKeys() }
 
 // InstallPackage does on nodes what Debian's etcd-server does, with the nodes' own version of etcd: it starts a unit that
 // has no config. The user etcd must exist.
 func (h *Hosts) InstallPackage(ctx context.Context, names ...string) error {
-	unit, err := h.debianUnit()
+	unit, err := debianUnit(h.debian)
 	if err != nil {
 		return err
 	}
@@ -96,9 +81,4 @@ systemctl daemon-reload
 systemctl enable -q --now etcd`, unit)
 		return err
 	})
-}
-
-// ChangeAddress gives a node another address, also in the operator's cluster file.
-func (h *Hosts) ChangeAddress(ctx context.Context, name string) error {
-	return h.on([]string{name}, func(n *node) error { return h.readdress(ctx, n, network+strconv.Itoa(111+n.index)) })
 }

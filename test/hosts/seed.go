@@ -6,22 +6,17 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
-	"crypto/tls"
-	"crypto/x509"
 	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
 	mrand "math/rand/v2"
-	"net"
 	"os"
 	"path"
 	"path/filepath"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
-	"go.uber.org/zap"
-	"google.golang.org/grpc"
 
 	"github.com/novatui/novatui/app/practice/lab/etcdnode"
 	"github.com/novatui/novatui/test/suite"
@@ -43,38 +38,13 @@ func (h *Hosts) Prefix() string {
 	return "/registry/"
 }
 
-// client makes a client of one node's member, which connects from the
-// operator's namespace.
-func (h *Hosts) client(n *node) (*clientv3.Client, error) {
-	cert, key, err := h.authority.Issue("etcd-admin-judge")
-	if err != nil {
-		return nil, err
-	}
-	pair, err := tls.X509KeyPair(cert, key)
-	if err != nil {
-		return nil, err
-	}
-	pool := x509.NewCertPool()
-	pool.AppendCertsFromPEM(h.authority.PEM)
-	return clientv3.New(clientv3.Config{
-		Endpoints: []string{n.clientURL()}, DialTimeout: 5 * time.Second, Logger: zap.NewNop(),
-		TLS: &tls.Config{Certificates: []tls.Certificate{pair}, RootCAs: pool, MinVersion: tls.VersionTLS12},
-		DialOptions: []grpc.DialOption{
-			grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
-				return n.place.dial(ctx, net.JoinHostPort(n.address, "2379"))
-			}),
-			suite.SoonBack,
-		},
-	})
-}
-
 // seed fills the cluster, lays an archive of that state on every node, writes
 // some more, and keeps the data of all members in their templates.
 func (h *Hosts) seed(ctx context.Context) error {
 	if err := h.Healthy(ctx); err != nil {
 		return err
 	}
-	c, err := h.client(h.nodes[0])
+	c, err := h.members.client(h.nodes[0])
 	if err != nil {
 		return err
 	}
@@ -168,14 +138,14 @@ func (h *Hosts) keep(ctx context.Context) error {
 		return h.keepMasters(ctx)
 	}
 	if h.options.Kubeadm {
-		if err := h.each(func(n *node) error { return n.apiOff(ctx) }); err != nil {
+		if err := on(h.nodes, func(n *node) error { return n.apiOff(ctx) }); err != nil {
 			return err
 		}
 	}
-	if err := h.each(func(n *node) error { return n.stop(ctx) }); err != nil {
+	if err := on(h.nodes, func(n *node) error { return n.stop(ctx) }); err != nil {
 		return err
 	}
-	return h.each(func(n *node) error {
+	return on(h.nodes, func(n *node) error {
 		dirs := []string{dataDir}
 		if h.options.SeparateWAL {
 			dirs = append(dirs, walDir)
@@ -190,7 +160,10 @@ func (h *Hosts) keep(ctx context.Context) error {
 				return err
 			}
 		}
-		if err := errors.Join(h.joined(n), n.start(ctx)); err != nil || !h.options.Kubeadm {
+		if !h.options.Kubeadm {
+			return n.start(ctx)
+		}
+		if err := errors.Join(h.pods.joined(n), n.start(ctx)); err != nil {
 			return err
 		}
 		return n.apiOn(ctx)

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/novatui/novatui/app/practice/lab/etcdnode"
@@ -80,12 +79,12 @@ func (h *Hosts) Reboot(ctx context.Context, names ...string) error {
 func (h *Hosts) on(names []string, f func(*node) error) error {
 	chosen := map[string]bool{}
 	for _, name := range names {
-		if _, err := h.node(name); err != nil {
+		if _, err := h.machines.named(name); err != nil {
 			return err
 		}
 		chosen[name] = true
 	}
-	return h.each(func(n *node) error {
+	return on(h.nodes, func(n *node) error {
 		if !chosen[n.name] {
 			return nil
 		}
@@ -93,95 +92,23 @@ func (h *Hosts) on(names []string, f func(*node) error) error {
 	})
 }
 
-// CableOut pulls a node's network cable; CableIn plugs it in again.
-func (h *Hosts) CableOut(ctx context.Context, name string) error { return h.link(ctx, name, "down") }
-
-// CableIn undoes CableOut.
-func (h *Hosts) CableIn(ctx context.Context, name string) error { return h.link(ctx, name, "up") }
-
-func (h *Hosts) link(ctx context.Context, name, state string) error {
-	n, err := h.node(name)
-	if err != nil {
-		return err
-	}
-	return run(ctx, "ip", "-n", n.place.operator(), "link", "set", n.port(), state)
-}
-
-// PeersCut cuts nodes off from all other nodes, but not from the operator: what
-// they send to a peer goes to a card that nobody has, and so no connection
-// between them lives or comes about. (Isolated ports of a bridge would only be
-// cut off from one another.)
-func (h *Hosts) PeersCut(ctx context.Context, names ...string) error {
-	for _, name := range names {
-		n, err := h.node(name)
-		if err != nil {
-			return err
-		}
-		for _, peer := range h.nodes {
-			if peer == n {
-				continue
-			}
-			err := run(ctx, "ip", "-n", n.space(), "neigh", "replace", peer.address, "lladdr", "02:00:00:00:00:01", "dev", "eth0", "nud", "permanent")
-			if err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// PeersHealed undoes PeersCut.
-func (h *Hosts) PeersHealed(ctx context.Context, names ...string) error {
-	for _, name := range names {
-		n, err := h.node(name)
-		if err != nil {
-			return err
-		}
-		if err := run(ctx, "ip", "-n", n.space(), "neigh", "flush", "dev", "eth0", "nud", "permanent"); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// restoreNetwork undoes every CableOut and PeersCut, and gives the first addresses back.
-func (h *Hosts) restoreNetwork(ctx context.Context) error {
-	if err := h.formerAddresses(ctx); err != nil {
-		return err
-	}
-	for _, n := range h.nodes {
-		if err := errors.Join(h.CableIn(ctx, n.name), h.PeersHealed(ctx, n.name)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// filler is the file that fills a node's disk; somebody else's.
-func (h *Hosts) filler(n *node) string {
-	if h.options.VarMount {
-		return n.path("/var/log/somebody-elses.log")
-	}
-	return filepath.Join(n.path(dataDir), "somebody-elses.log")
-}
-
 // FillDisk takes all the room of the file system of a node's data directory
 // (Options.DataMount or VarMount). DiskFreed undoes it.
 func (h *Hosts) FillDisk(name string) error {
-	n, err := h.node(name)
+	n, err := h.machines.named(name)
 	if err != nil {
 		return err
 	}
 	if !h.options.DataMount && !h.options.VarMount {
 		return errors.New("FillDisk needs Options.DataMount or VarMount: it would fill this machine")
 	}
-	return etcdnode.FillDisk(h.filler(n))
+	return etcdnode.FillDisk(h.disks.filler(n))
 }
 
 // DiskFull fills a node's disk as FillDisk does, and waits until etcd has died of it. On a
 // /var of its own lie packages and journals then that nobody needs any more.
 func (h *Hosts) DiskFull(ctx context.Context, name string) error {
-	n, err := h.node(name)
+	n, err := h.machines.named(name)
 	if err != nil {
 		return err
 	}
@@ -203,7 +130,7 @@ touch -d '20 days ago' /var/log/journal/*/*@*`)
 	}
 	// etcd has room preallocated: it dies when its database has to grow. The
 	// others have room, and so the quorum takes the writes.
-	if err := h.grow(ctx, h.nodes[(n.index+1)%len(h.nodes)]); err != nil {
+	if err := h.members.grow(ctx, h.nodes[(n.index+1)%len(h.nodes)]); err != nil {
 		return err
 	}
 	if h.options.Kubeadm { // Neither its last words nor containerd's record of its exit may find room.
@@ -217,34 +144,13 @@ touch -d '20 days ago' /var/log/journal/*/*@*`)
 	return n.dies(ctx, mark, "no space left")
 }
 
-// grow writes so much that every database has to grow, through one member.
-func (h *Hosts) grow(ctx context.Context, through *node) error {
-	c, err := h.client(through)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = c.Close() }()
-	value := strings.Repeat("x", 1<<20)
-	for i := range 48 {
-		key := fmt.Sprintf("/registry/configmaps/big/%d", i)
-		err := until(ctx, func() error { // an election may be on: the member that died may have led
-			_, err := c.Put(ctx, key, value)
-			return err
-		})
-		if err != nil {
-			return fmt.Errorf("writing a large key: %w", err)
-		}
-	}
-	return nil
-}
-
 // DiskFreed takes away what filled a disk.
 func (h *Hosts) DiskFreed(name string) error {
-	n, err := h.node(name)
+	n, err := h.machines.named(name)
 	if err != nil {
 		return err
 	}
-	return os.Remove(h.filler(n))
+	return os.Remove(h.disks.filler(n))
 }
 
 // ClockShift shifts the clock of one node's etcd and of its date command by
@@ -254,7 +160,7 @@ func (h *Hosts) DiskFreed(name string) error {
 // programs do not, so this shows what novatui's own look at the node's clock
 // finds, and not what etcd does.
 func (h *Hosts) ClockShift(ctx context.Context, name, by string) error {
-	n, err := h.node(name)
+	n, err := h.machines.named(name)
 	if err != nil {
 		return err
 	}
@@ -280,7 +186,7 @@ func (h *Hosts) ThawSSHD(ctx context.Context, name string) error {
 }
 
 func (h *Hosts) signalSSHD(ctx context.Context, name, signal string) error {
-	n, err := h.node(name)
+	n, err := h.machines.named(name)
 	if err != nil {
 		return err
 	}
@@ -291,7 +197,7 @@ func (h *Hosts) signalSSHD(ctx context.Context, name, signal string) error {
 // Exec runs a command on a node, as root and not through SSH, and gives its
 // output.
 func (h *Hosts) Exec(ctx context.Context, name string, argv ...string) (string, error) {
-	n, err := h.node(name)
+	n, err := h.machines.named(name)
 	if err != nil {
 		return "", err
 	}
@@ -300,7 +206,7 @@ func (h *Hosts) Exec(ctx context.Context, name string, argv ...string) (string, 
 
 // Path is a file of a node as this machine sees it.
 func (h *Hosts) Path(name, path string) string {
-	n, err := h.node(name)
+	n, err := h.machines.named(name)
 	if err != nil {
 		return ""
 	}
@@ -309,7 +215,7 @@ func (h *Hosts) Path(name, path string) string {
 
 // State is what runs etcd says of it on a node: "active", "inactive", ….
 func (h *Hosts) State(ctx context.Context, name string) (string, error) {
-	n, err := h.node(name)
+	n, err := h.machines.named(name)
 	if err != nil {
 		return "", err
 	}

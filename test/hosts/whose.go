@@ -11,7 +11,6 @@ import (
 	"net/http"
 	"os"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/novatui/novatui/app/practice/lab/etcdnode"
@@ -75,11 +74,11 @@ func (h *Hosts) kubernetes(ctx context.Context) (string, error) {
 
 // SaveSnapshot writes a snapshot of a node's etcd to a file there, as etcdctl does.
 func (h *Hosts) SaveSnapshot(ctx context.Context, name, path string) error {
-	n, err := h.node(name)
+	n, err := h.machines.named(name)
 	if err != nil {
 		return err
 	}
-	c, err := h.client(n)
+	c, err := h.members.client(n)
 	if err != nil {
 		return err
 	}
@@ -102,7 +101,7 @@ func disksBack(ctx context.Context, h *Hosts, nodes []*node) error {
 	if h.options.Kubeadm || h.options.SeparateWAL {
 		return errors.New("only plain units of systemd are prepared for it")
 	}
-	if err := h.each(func(n *node) error { return n.stop(ctx) }); err != nil {
+	if err := on(h.nodes, func(n *node) error { return n.stop(ctx) }); err != nil {
 		return err
 	}
 	err := on(nodes, func(n *node) error {
@@ -115,51 +114,16 @@ func disksBack(ctx context.Context, h *Hosts, nodes []*node) error {
 	if err != nil {
 		return err
 	}
-	if err := h.raiseTerm(ctx, nodes[0], nodes[1]); err != nil {
+	if err := h.members.raiseTerm(ctx, nodes[0], nodes[1]); err != nil {
 		return err
 	}
-	if err := h.renewLeases(ctx, nodes[0]); err != nil {
+	if err := h.members.renewLeases(ctx, nodes[0], h.Prefix()); err != nil {
 		return err
 	}
-	return h.each(func(n *node) error {
+	return on(h.nodes, func(n *node) error {
 		if slices.Contains(nodes, n) {
 			return nil
 		}
 		return n.start(ctx)
 	})
-}
-
-// renewLeases has the kubelets of many workers report once, so that the log gets longer than that of a member
-// with newer data: a leader whose log is shorter than a follower's ends as well as that one, again and again.
-// Each writes a lease of its own. What is written over cannot be compared where, as in the seed, one revision has
-// many changes, which Kubernetes never does.
-func (h *Hosts) renewLeases(ctx context.Context, through *node) error {
-	c, err := h.client(through)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = c.Close() }()
-	for i := range 200 {
-		if _, err := c.Put(ctx, h.Prefix()+"leases/kube-node-lease/worker-"+strconv.Itoa(i), "renewed"); err != nil {
-			return fmt.Errorf("renewing a lease: %w", err)
-		}
-	}
-	return nil
-}
-
-// raiseTerm keeps a member with newer data from leading: it might give the others what they lack.
-func (h *Hosts) raiseTerm(ctx context.Context, one, other *node) error {
-	ctx, cancel := context.WithTimeout(ctx, commandTime)
-	defer cancel()
-	first, err := h.client(one)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = first.Close() }()
-	second, err := h.client(other)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = second.Close() }()
-	return etcdnode.RaiseTerm(ctx, first, second, 4)
 }

@@ -218,3 +218,7 @@ func readConfigFiles(file string) (map[string][]string, error) {
 	}
 	return merged, nil
 }
+
+func (r *rancher) etcdDir() string { return r.path("server/db/etcd") }
+
+func (r *rancher) resets() bool { return r.isOn("cluster-reset") }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -59,7 +60,7 @@ func (s *server) startMember(ctx context.Context) error {
 	switch {
 	case s.hasData():
 		infof("Starting etcd for existing cluster member")
-		return s.startEtcd(ctx, s.readInitialOptions())
+		return s.startEtcd(ctx, s.pods.readInitialOptions())
 	case s.remote == nil:
 		return s.startNewCluster(ctx)
 	}
@@ -159,7 +160,8 @@ func (s *server) writeEtcdConfig(initial initialOptions) string {
 func (s *server) startEtcd(ctx context.Context, initial initialOptions) error {
 	file := s.writeEtcdConfig(initial)
 	if s.usesPods() {
-		s.startEtcdPod(ctx, file, initial)
+		s.pods.startEtcdPod(ctx, file, initial)
+		s.running.Go(func() { repeat(ctx, s.writeTombstoneIfRemoved) })
 		return nil
 	}
 	config, err := embed.ConfigFromFile(file)
@@ -260,7 +262,7 @@ func (s *server) reset(ctx context.Context) error {
 	}
 	s.generateCredentials()
 	if s.usesPods() {
-		s.stopAfterReset(ctx)
+		s.pods.stopAfterReset(ctx)
 	}
 	return requestShutdown(errors.New("Managed etcd cluster membership has been reset, restart without --cluster-reset flag now. " + //nolint:staticcheck // the vendor's words
 		"Backup and delete ${datadir}/server/db on each peer etcd server and rejoin the nodes"))
@@ -287,4 +289,15 @@ func (s *server) restore(path string) error {
 	check(os.Rename(s.etcdDir(), old))
 	infof("Pre-restore etcd database moved to %s", old)
 	return restoreSnapshot(path, s.etcdDir(), s.member, s.peerURL())
+}
+
+// writeTombstoneIfRemoved does what RKE2's own build of etcd does.
+func (s *server) writeTombstoneIfRemoved(context.Context) error {
+	logs, err := filepath.Glob("/var/log/pods/kube-system_etcd-*/etcd/*.log")
+	for _, file := range logs {
+		if log := readText(file); strings.Contains(log, removedMessage) && strings.Contains(log, `"name":"`+s.member+`"`) && s.hasData() {
+			return os.WriteFile(s.etcdDir()+"/tombstone", nil, 0o600)
+		}
+	}
+	return err
 }

@@ -30,7 +30,7 @@ type server struct {
 	api           endpoint
 	remote        *endpoint // the server to join, if it responded
 	notifySocket  string
-	stopKubelet   context.CancelFunc
+	pods          *staticPods
 	running       sync.WaitGroup // what ends with the context of run
 }
 
@@ -39,17 +39,16 @@ func newServer(r *rancher) *server {
 	check(os.Unsetenv("NOTIFY_SOCKET"))
 	s.node = strings.ToLower(cmp.Or(r.get("node-name"), must(os.Hostname())))
 	s.address, _, _ = strings.Cut(cmp.Or(r.get("node-ip"), findInterfaceAddress(cmp.Or(r.get("flannel-iface"), findDefaultInterface()))), ",")
+	s.pods = &staticPods{config: r, node: s.node, address: s.address, running: &s.running}
 	if file := r.get("token-file"); file != "" {
 		s.token = strings.TrimSpace(string(must(os.ReadFile(file))))
 	}
 	return s
 }
 
-func (s *server) etcdDir() string   { return s.path("server/db/etcd") }
 func (s *server) resetFlag() string { return s.path("server/db/reset-flag") }
 func (s *server) peerURL() string   { return formatURL(s.address, "2380") }
 func (s *server) hasData() bool     { return exists(s.etcdDir() + "/member/wal") }
-func (s *server) resets() bool      { return s.isOn("cluster-reset") }
 
 // run follows pkg/cli/server/server.go and pkg/cluster of k3s.
 func (s *server) run(ctx context.Context) error {
@@ -57,7 +56,7 @@ func (s *server) run(ctx context.Context) error {
 	defer s.running.Wait()
 	defer cancel()
 	if s.usesPods() {
-		s.removeStalePods(ctx)
+		s.pods.removeStalePods(ctx)
 	}
 	if err := s.checkResetFlags(); err != nil {
 		return err
@@ -80,7 +79,7 @@ func (s *server) run(ctx context.Context) error {
 		return fmt.Errorf("preparing server: %w", err)
 	}
 	if s.usesPods() {
-		s.startRuntime(ctx)
+		s.pods.startRuntime(ctx)
 	}
 	if s.resets() {
 		return s.reset(ctx)
@@ -169,7 +168,7 @@ func (s *server) startAPIServer(ctx context.Context) {
 		flags = append(flags, "--"+strings.TrimLeft(arg, "-"))
 	}
 	if s.usesPods() {
-		s.writeAPIServerPod(append(flags, "--secure-port=6443"))
+		s.pods.writeAPIServerPod(append(flags, "--secure-port=6443"))
 		return
 	}
 	child := newChild(ctx, embedded+"/inside-k3s", append(flags, "--bind-address=127.0.0.1", "--secure-port=6444")...)

@@ -52,23 +52,33 @@ authentication: {anonymous: {enabled: true}, webhook: {enabled: false}}
 authorization: {mode: AlwaysAllow}
 `
 
-func (s *server) manifest(pod string) string { return s.path("agent/pod-manifests", pod+".yaml") }
+// staticPods runs containerd and the kubelet of RKE2, and etcd and the API server as their pods.
+type staticPods struct {
+	config        *rancher
+	node, address string
+	running       *sync.WaitGroup // the server's
+	stopKubelet   context.CancelFunc
+}
+
+func (p *staticPods) manifest(pod string) string {
+	return p.config.path("agent/pod-manifests", pod+".yaml")
+}
 
 // stagePrograms fills the bin directory. The shim is a copy, because rke2-killall.sh finds it by its path.
-func (s *server) stagePrograms() {
-	bin := s.path("data", strings.ReplaceAll(s.version(), "+", "-")+"-0123456789ab", "bin")
+func (p *staticPods) stagePrograms() {
+	bin := p.config.path("data", strings.ReplaceAll(p.config.version(), "+", "-")+"-0123456789ab", "bin")
 	for name := range strings.FieldsSeq("containerd crictl ctr kubectl kubelet runc") {
 		link(embedded+"/"+name, bin+"/"+name)
 	}
 	stage(embedded+"/containerd-shim-runc-v2", bin+"/containerd-shim-runc-v2")
-	link(bin, s.path("bin"))
+	link(bin, p.config.path("bin"))
 	check(os.Setenv("PATH", bin+":"+os.Getenv("PATH")))
-	writeFile(s.path("agent/etc/crictl.yaml"), []byte("runtime-endpoint: unix://"+runtimeSocket+"\n"), 0o600)
-	writeFile(s.path("agent/etc/containerd/config.toml"), []byte(containerdConfig), 0o600)
+	writeFile(p.config.path("agent/etc/crictl.yaml"), []byte("runtime-endpoint: unix://"+runtimeSocket+"\n"), 0o600)
+	writeFile(p.config.path("agent/etc/containerd/config.toml"), []byte(containerdConfig), 0o600)
 }
 
 // runAgentProgram runs containerd or the kubelet, again and again, until ctx ends.
-func (s *server) runAgentProgram(ctx context.Context, logFile, name string, args ...string) {
+func (p *staticPods) runAgentProgram(ctx context.Context, logFile, name string, args ...string) {
 	check(os.MkdirAll(filepath.Dir(logFile), 0o755))
 	log := must(os.OpenFile(logFile, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600))
 	defer func() { check(log.Close()) }()
@@ -81,49 +91,49 @@ func (s *server) runAgentProgram(ctx context.Context, logFile, name string, args
 	}
 }
 
-func (s *server) runContainerd(ctx context.Context) {
-	s.runAgentProgram(ctx, s.path("agent/containerd/containerd.log"), "containerd", "-c", s.path("agent/etc/containerd/config.toml"),
-		"-a", runtimeSocket, "--state", filepath.Dir(runtimeSocket), "--root", s.path("agent/containerd"))
+func (p *staticPods) runContainerd(ctx context.Context) {
+	p.runAgentProgram(ctx, p.config.path("agent/containerd/containerd.log"), "containerd", "-c", p.config.path("agent/etc/containerd/config.toml"),
+		"-a", runtimeSocket, "--state", filepath.Dir(runtimeSocket), "--root", p.config.path("agent/containerd"))
 }
 
-func (s *server) crictl(ctx context.Context, args ...string) (string, error) {
-	out, err := exec.CommandContext(ctx, "crictl", append([]string{"--config", s.path("agent/etc/crictl.yaml"), "--timeout", "30s"}, args...)...).Output()
+func (p *staticPods) crictl(ctx context.Context, args ...string) (string, error) {
+	out, err := exec.CommandContext(ctx, "crictl", append([]string{"--config", p.config.path("agent/etc/crictl.yaml"), "--timeout", "30s"}, args...)...).Output()
 	return string(out), err
 }
 
-func (s *server) startRuntime(ctx context.Context) {
-	config := s.path("agent/etc/kubelet.conf.d/00-rke2-defaults.conf")
-	writeFile(config, fmt.Appendf(nil, kubeletConfig, s.path("agent/pod-manifests")), 0o600)
-	check(os.MkdirAll(s.path("agent/pod-manifests"), 0o700))
-	s.running.Go(func() { s.runContainerd(ctx) })
+func (p *staticPods) startRuntime(ctx context.Context) {
+	config := p.config.path("agent/etc/kubelet.conf.d/00-rke2-defaults.conf")
+	writeFile(config, fmt.Appendf(nil, kubeletConfig, p.config.path("agent/pod-manifests")), 0o600)
+	check(os.MkdirAll(p.config.path("agent/pod-manifests"), 0o700))
+	p.running.Go(func() { p.runContainerd(ctx) })
 }
 
 // startKubelet is called when etcd's config is written: an old one could reset the cluster again.
-func (s *server) startKubelet(ctx context.Context) {
-	ctx, s.stopKubelet = context.WithCancel(ctx)
-	s.running.Go(func() {
-		if retry(ctx, "", func(ctx context.Context) error { _, err := s.crictl(ctx, "pods", "-q"); return err }) == nil {
-			s.runAgentProgram(ctx, s.path("agent/logs/kubelet.log"), "kubelet", "--config="+s.path("agent/etc/kubelet.conf.d/00-rke2-defaults.conf"),
-				"--hostname-override="+s.node, "--node-ip="+s.address)
+func (p *staticPods) startKubelet(ctx context.Context) {
+	ctx, p.stopKubelet = context.WithCancel(ctx)
+	p.running.Go(func() {
+		if retry(ctx, "", func(ctx context.Context) error { _, err := p.crictl(ctx, "pods", "-q"); return err }) == nil {
+			p.runAgentProgram(ctx, p.config.path("agent/logs/kubelet.log"), "kubelet", "--config="+p.config.path("agent/etc/kubelet.conf.d/00-rke2-defaults.conf"),
+				"--hostname-override="+p.node, "--node-ip="+p.address)
 		}
 	})
 }
 
 // removeStalePods ends etcd and the API server before a reset or a rejoin, but only those whose manifest exists
 // (rke2: pkg/rke2/rke2_linux.go, RemoveDisabledPods).
-func (s *server) removeStalePods(ctx context.Context) {
-	s.stagePrograms()
-	marker := s.path("force-restart")
+func (p *staticPods) removeStalePods(ctx context.Context) {
+	p.stagePrograms()
+	marker := p.config.path("force-restart")
 	forced := os.Remove(marker) == nil
-	if s.get("cluster-reset-restore-path") != "" {
+	if p.config.get("cluster-reset-restore-path") != "" {
 		writeFile(marker, nil, 0o600)
 	}
-	if !forced && !s.resets() && exists(s.etcdDir()+"/name") {
+	if !forced && !p.config.resets() && exists(p.config.etcdDir()+"/name") {
 		return
 	}
 	var pods []string
 	for _, pod := range []string{"etcd", "kube-apiserver"} {
-		if os.Remove(s.manifest(pod)) == nil {
+		if os.Remove(p.manifest(pod)) == nil {
 			pods = append(pods, pod)
 		}
 	}
@@ -135,44 +145,44 @@ func (s *server) removeStalePods(ctx context.Context) {
 	var containerd sync.WaitGroup
 	defer containerd.Wait()
 	defer cancel()
-	containerd.Go(func() { s.runContainerd(ctx) })
+	containerd.Go(func() { p.runContainerd(ctx) })
 	for _, pod := range pods {
-		s.removePod(ctx, pod)
+		p.removePod(ctx, pod)
 	}
 	infof("Static pod cleanup completed successfully")
 }
 
-func (s *server) removePod(ctx context.Context, pod string) {
+func (p *staticPods) removePod(ctx context.Context, pod string) {
 	_ = retry(ctx, "", func(ctx context.Context) error { // fails only when the process is told to end
-		ids, err := s.crictl(ctx, "pods", "-q", "--label", "component="+pod)
+		ids, err := p.crictl(ctx, "pods", "-q", "--label", "component="+pod)
 		if err == nil && ids != "" {
-			_, err = s.crictl(ctx, append([]string{"rmp", "-f"}, strings.Fields(ids)...)...)
+			_, err = p.crictl(ctx, append([]string{"rmp", "-f"}, strings.Fields(ids)...)...)
 		}
 		return err
 	})
 }
 
-func (s *server) stopAfterReset(ctx context.Context) {
+func (p *staticPods) stopAfterReset(ctx context.Context) {
 	infof("Shutting down kubelet and etcd")
-	s.stopKubelet()
-	s.removePod(ctx, "etcd")
+	p.stopKubelet()
+	p.removePod(ctx, "etcd")
 }
 
 // readInitialOptions returns those in etcd's manifest, so that a restart leaves the pod as it is. K3s has none.
-func (s *server) readInitialOptions() (initial initialOptions) {
+func (p *staticPods) readInitialOptions() (initial initialOptions) {
 	var pod nodeObject
-	if yaml.Unmarshal([]byte(readText(s.manifest("etcd"))), &pod) == nil {
+	if yaml.Unmarshal([]byte(readText(p.manifest("etcd"))), &pod) == nil {
 		_ = json.Unmarshal([]byte(pod.Metadata.Annotations[initialAnnotation]), &initial) // no manifest, no options
 	}
 	return initial
 }
 
-func (s *server) startEtcdPod(ctx context.Context, config string, initial initialOptions) {
+func (p *staticPods) startEtcdPod(ctx context.Context, config string, initial initialOptions) {
 	var files []string
 	for _, pair := range []string{"server-client", "peer-server-client"} {
-		files = append(files, s.pair("etcd/"+pair).cert(), s.pair("etcd/"+pair).key())
+		files = append(files, p.config.pair("etcd/"+pair).cert(), p.config.pair("etcd/"+pair).key())
 	}
-	files = append(files, s.pair("etcd/server-ca").cert(), s.pair("etcd/peer-ca").cert())
+	files = append(files, p.config.pair("etcd/server-ca").cert(), p.config.pair("etcd/peer-ca").cert())
 	container := object{
 		"image": etcdImage + readText(embedded+"/etcd-tag"), "args": []string{"--config-file=" + config},
 		"livenessProbe": object{
@@ -180,35 +190,23 @@ func (s *server) startEtcdPod(ctx context.Context, config string, initial initia
 			"failureThreshold": 8, "initialDelaySeconds": 10, "periodSeconds": 10, "timeoutSeconds": 15,
 		},
 	}
-	s.writePod("etcd", object{initialAnnotation: string(must(json.Marshal(initial)))}, container, s.etcdDir(), files)
-	s.startKubelet(ctx)
-	s.running.Go(func() { repeat(ctx, s.writeTombstoneIfRemoved) })
+	p.writePod("etcd", object{initialAnnotation: string(must(json.Marshal(initial)))}, container, p.config.etcdDir(), files)
+	p.startKubelet(ctx)
 }
 
-// writeTombstoneIfRemoved does what RKE2's own build of etcd does.
-func (s *server) writeTombstoneIfRemoved(context.Context) error {
-	logs, err := filepath.Glob("/var/log/pods/kube-system_etcd-*/etcd/*.log")
-	for _, file := range logs {
-		if log := readText(file); strings.Contains(log, removedMessage) && strings.Contains(log, `"name":"`+s.member+`"`) && s.hasData() {
-			return os.WriteFile(s.etcdDir()+"/tombstone", nil, 0o600)
-		}
-	}
-	return err
-}
-
-func (s *server) writeAPIServerPod(flags []string) {
+func (p *staticPods) writeAPIServerPod(flags []string) {
 	var files []string
 	for _, flag := range flags {
-		if _, path, _ := strings.Cut(flag, "="); strings.HasPrefix(path, s.path("server/tls")) && !strings.HasPrefix(flag, "--service-account-signing") {
+		if _, path, _ := strings.Cut(flag, "="); strings.HasPrefix(path, p.config.path("server/tls")) && !strings.HasPrefix(flag, "--service-account-signing") {
 			files = append(files, path)
 		}
 	}
-	container := object{"image": apiServerImage + strings.ReplaceAll(s.version(), "+", "-"), "args": flags}
-	s.writePod("kube-apiserver", nil, container, s.path("server/cred"), files)
+	container := object{"image": apiServerImage + strings.ReplaceAll(p.config.version(), "+", "-"), "args": flags}
+	p.writePod("kube-apiserver", nil, container, p.config.path("server/cred"), files)
 }
 
 // writePod writes a manifest that mounts a directory and some files. It changes when one of the files does.
-func (s *server) writePod(name string, annotations, container object, dir string, files []string) {
+func (p *staticPods) writePod(name string, annotations, container object, dir string, files []string) {
 	volumes := []object{{"name": "dir0", "hostPath": object{"path": dir, "type": "DirectoryOrCreate"}}}
 	mounts := []object{{"name": "dir0", "mountPath": dir}}
 	var contents []byte
@@ -221,7 +219,7 @@ func (s *server) writePod(name string, annotations, container object, dir string
 	variable, value, _ := strings.Cut(apiServerEnv, "=")
 	container["name"], container["command"], container["volumeMounts"], container["imagePullPolicy"] = name, []string{name}, mounts, "IfNotPresent"
 	container["env"] = []object{{"name": "FILE_HASH", "value": hashHex(contents)}, {"name": variable, "value": value}}
-	writeFile(s.manifest(name), must(yaml.Marshal(object{
+	writeFile(p.manifest(name), must(yaml.Marshal(object{
 		"apiVersion": "v1", "kind": "Pod",
 		"metadata": object{"name": name, "namespace": "kube-system", "annotations": annotations, "labels": object{"component": name, "tier": "control-plane"}},
 		"spec":     object{"containers": []object{container}, "hostNetwork": true, "priorityClassName": "system-cluster-critical", "volumes": volumes},

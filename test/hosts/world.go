@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"os"
 	"os/exec"
@@ -16,46 +15,6 @@ import (
 
 	"github.com/novatui/novatui/test/suite"
 )
-
-// layOperator writes the operator's files.
-func (h *Hosts) layOperator(key []byte) error {
-	l := layer{dir: h.options.place().operatorDir()}
-	l.write("id_ed25519", string(key), 0o600)
-	if l.err != nil {
-		return l.err
-	}
-	return h.layCluster()
-}
-
-// ListAgain puts all machines back into the cluster file: a run takes those out of it that are
-// gone for good.
-func (h *Hosts) ListAgain() error { return h.layCluster() }
-
-// layCluster writes what the operator knows of the machines.
-func (h *Hosts) layCluster() error {
-	home := h.options.place().operatorDir()
-	var b strings.Builder
-	fmt.Fprintf(&b, "cluster: %s\nenvironment: staging\nnodes:\n", ClusterName)
-	for _, n := range h.machines() {
-		fmt.Fprintf(&b, "  - { name: %s, address: %s }\n", n.name, n.address)
-	}
-	user := "root"
-	if h.options.Sudo {
-		user = sudoUser
-	}
-	fmt.Fprintf(&b, "ssh:\n  user: %s\n  identity_files: [ %s/id_ed25519 ]\n  known_hosts: [ %s/known_hosts ]\n",
-		user, home, home)
-	if h.options.Distro == "" {
-		fmt.Fprintf(&b, "snapshots: [ { dir: /tmp }, { dir: %s } ]\n", backupDir)
-	}
-	if !h.options.Kubeadm && len(h.options.Forms) == 0 && h.options.Distro == "" { // there novatui finds everything by itself
-		fmt.Fprintf(&b, "platform: systemd\netcd: { unit: %s, env_file: %s, bin_dir: /opt/etcd }\n", etcdUnit, envPath)
-	}
-	l := layer{dir: home}
-	l.write("known_hosts", h.knownHosts, 0o644)
-	l.write("novatui.yaml", b.String(), 0o644)
-	return l.err
-}
 
 // Command is novatui as the operator runs it; ctx's end kills it.
 func (h *Hosts) Command(ctx context.Context, env []string, args ...string) *exec.Cmd {
@@ -97,24 +56,18 @@ func (h *Hosts) Novatui(ctx context.Context, env []string, args ...string) suite
 func (h *Hosts) Cluster() string { return ClusterName }
 
 // Nodes implements suite.World.
-func (h *Hosts) Nodes() []string {
-	names := make([]string, len(h.nodes))
-	for i, n := range h.nodes {
-		names[i] = n.name
-	}
-	return names
-}
+func (h *Hosts) Nodes() []string { return h.nodes.names() }
 
 // About names the world and etcd's version for a result.
 func (h *Hosts) About() (world, version string) { return "hosts", h.options.versions() }
 
 // Keys implements suite.World: a client of etcd's own reads them.
 func (h *Hosts) Keys(ctx context.Context, name string) (map[string]string, error) {
-	n, err := h.node(name)
+	n, err := h.machines.named(name)
 	if err != nil {
 		return nil, err
 	}
-	c, err := h.client(n)
+	c, err := h.members.client(n)
 	if err != nil {
 		return nil, err
 	}
