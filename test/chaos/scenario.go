@@ -165,9 +165,8 @@ func listPassing(kinds []Kind) []Kind {
 }
 
 // disksBack adds disks that are put back to half of the repairs that move no data by themselves: of the
-// others nobody could tell which disk is older. It is decided apart from the rest, so that the seeds
-// of before it was there are still the same runs beside it. With this stream the one of make test
-// has none.
+// others nobody could tell which disk is older. It draws from a stream of its own, so that a seed has the same other
+// faults in a world that cannot put disks back.
 func (s *Scenario) disksBack() {
 	r := rand.New(rand.NewPCG(s.Seed, 7)) //nolint:gosec // as above
 	if s.Damage.Procedure != "restart" || s.Damage.Fault == "hang" || r.IntN(2) > 0 {

@@ -3,6 +3,7 @@
 package kubeadm_test
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -235,24 +236,17 @@ type judgement struct {
 	findings  findings
 }
 
-// compareTextWithJSON judges two separate diagnoses. They must agree in what a JSON after the text still has.
-func (c *cluster) compareTextWithJSON(screen string, d diagnosis) findings {
+// compareTextWithJSON prints both forms from one bundle, because a cluster can change between two diagnoses.
+func (c *cluster) compareTextWithJSON(bundle string) findings {
+	screen, _ := c.operate("novatui diagnose --from " + bundle) // The exit status repeats the state.
+	out, _ := c.operate("novatui diagnose -o json --from " + bundle + " 2>stderr.txt; rm " + bundle)
+	var d diagnosis
+	if err := json.Unmarshal([]byte(out), &d); err != nil {
+		c.t.Fatalf("diagnose -o json --from: %v\n%s\n%s", err, out, screen)
+	}
 	differences := judgeAgreement(screen, d)
-	if len(differences) == 0 {
-		return nil
-	}
-	after := c.readDiagnosis()
-	if after.String() != d.String() {
-		return nil
-	}
-	still := judgeAgreement(screen, after)
-	differences = slices.DeleteFunc(differences, func(f string) bool { return !slices.Contains(still, f) })
-	// After an edit, a container's stop is advised only while it runs, and one that crashes can have been down for the
-	// text alone. So a stop counts as missing only if three more JSONs have it, and their texts do not.
-	isStop := func(f string) bool { return strings.Contains(f, "xargs -r crictl stop") }
-	for pair := 0; pair < 3 && slices.ContainsFunc(differences, isStop); pair++ {
-		again := judgeAgreement(c.readScreen(), c.readDiagnosis())
-		differences = slices.DeleteFunc(differences, func(f string) bool { return isStop(f) && !slices.Contains(again, f) })
+	if len(differences) > 0 {
+		c.note("$ novatui diagnose --from %s\n%s", bundle, screen)
 	}
 	return differences
 }
@@ -265,13 +259,14 @@ func (c *cluster) judge(s situation, before truth, intact bool) (j judgement) {
 		if s.locate != nil {
 			s.causes, s.layers = s.locate(before, c.Nodes())
 		}
+		const bundle = "judged.json"
 		began := time.Now()
-		j = judgement{truth: before, diagnosis: c.readDiagnosis(), screen: c.readScreen()}
+		j = judgement{truth: before, diagnosis: c.readDiagnosis("--save", bundle), screen: c.readScreen()}
 		j.findings = slices.Concat(
 			judgeClaims(j.diagnosis, before, c.Nodes(), intact && before.works()),
 			judgeCauses(j.diagnosis, s, c.Nodes(), func(id, node string) bool { return c.confirmCause(before, began, id, node) }),
 			judgeSummary(j.diagnosis), judgeWords(j.screen, before, c.hasBackup))
-		j.findings = append(j.findings, c.compareTextWithJSON(j.screen, j.diagnosis)...)
+		j.findings = append(j.findings, c.compareTextWithJSON(bundle)...)
 		if len(j.findings) == 0 {
 			return j
 		}

@@ -64,5 +64,7 @@ func TestPairsOfMutations(t *testing.T) {
 		scores = append(scores, s)
 		fmt.Println(s)
 	}
-	judgeRepairs(t, scores)
+	for _, finding := range judgeRepairs(scores, repairedPairsPercent) {
+		t.Error(finding)
+	}
 }

@@ -58,7 +58,14 @@ func (m *mutator) repair(mu mutation) repairResult {
 	return r
 }
 
-func judgeRepairs(t *testing.T, scores []score) {
+// A share of the harmful mutations must be repaired. A pair needs two repairs, so its share is about the square.
+const (
+	repairedPercent      = 90
+	repairedPairsPercent = 80
+)
+
+// judgeRepairs requires a percentage of the repairs to work. It is rounded down, but not to none.
+func judgeRepairs(scores []score, percent int) (f findings) {
 	var tried, repaired, wrong int
 	for _, s := range scores {
 		if s.repair.tried {
@@ -68,10 +75,23 @@ func judgeRepairs(t *testing.T, scores []score) {
 			repaired++
 		}
 	}
-	if tried > 0 {
-		fmt.Printf("repaired: %d of %d; worse, falsely reported or with changes on another node: %d\n", repaired, tried, wrong)
-	}
-	if wrong > 0 {
-		t.Error("a repair must make nothing worse, claim no false success, and change no other node")
+	fmt.Printf("repaired: %d of %d; worse, falsely reported or with changes on another node: %d\n", repaired, tried, wrong)
+	floor := max(min(tried, 1), tried*percent/100)
+	f.require(repaired >= floor, "%d of %d harmful mutations are repaired, want %d", repaired, tried, floor)
+	f.require(wrong == 0, "a repair must make nothing worse, claim no false success, and change no other node")
+	return f
+}
+
+func TestJudgeOfRepairsHasAFloor(t *testing.T) {
+	for _, c := range []struct {
+		works, fails int
+		passes       bool
+	}{{25, 1, true}, {22, 4, false}, {3, 1, true}, {2, 2, false}, {0, 1, false}} {
+		scores := slices.Concat(
+			slices.Repeat([]score{{repair: repairResult{tried: true, works: true}}}, c.works),
+			slices.Repeat([]score{{repair: repairResult{tried: true}}}, c.fails))
+		if found := judgeRepairs(scores, repairedPercent); (len(found) == 0) != c.passes {
+			t.Errorf("%d work and %d fail: got %q, want success: %t", c.works, c.fails, found, c.passes)
+		}
 	}
 }

@@ -92,7 +92,9 @@ func TestMutations(t *testing.T) {
 		t.Skipf("ONLY=%s matches no mutation", only)
 	}
 	judgeScores(t, scores)
-	judgeRepairs(t, scores)
+	for _, finding := range judgeRepairs(scores, repairedPercent) {
+		t.Error(finding)
+	}
 }
 
 // play scores a mutation and leaves a healthy cluster.
@@ -124,7 +126,7 @@ func (m *mutator) play(t *testing.T, mu mutation, s *score) {
 		if s.isMiss() {
 			m.noteNodes()
 		}
-		if os.Getenv("REPAIR") == "1" && s.naming != harmless {
+		if s.naming != harmless {
 			s.repair = m.repair(mu)
 		}
 	})

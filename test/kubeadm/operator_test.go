@@ -37,8 +37,8 @@ func (c *cluster) readScreen() string {
 // secretInLog matches a private key, plain or in a kubeconfig's base64, and etcd's password.
 var secretInLog = regexp.MustCompile(`PRIVATE KEY|UFJJVkFURSBLRVk|BSSVZBVEUgS0VZ|QUklWQVRFIEtFW|` + etcdPassword)
 
-func (c *cluster) readDiagnosis() (d diagnosis) {
-	out, _ := c.operate("novatui diagnose -o json --debug 2>stderr.txt")
+func (c *cluster) readDiagnosis(flags ...string) (d diagnosis) {
+	out, _ := c.operate("novatui diagnose -o json --debug " + strings.Join(flags, " ") + " 2>stderr.txt")
 	if err := json.Unmarshal([]byte(out), &d); err != nil {
 		c.t.Fatalf("diagnose -o json: %v\n%s", err, out)
 	}

@@ -88,14 +88,14 @@ func TestRotationKeepsItsTimeAndItsOrder(t *testing.T) {
 		func TestIdle(t *testing.T) { t.Skip("needs a moon") }`})
 	s.expect(t.Context(), "rotate -time 0s", true, "rotation: 0 of 3 units")
 	s.requireRun()
-	s.expect(t.Context(), "rotate", true, "rotation: 3 of 3 units; at this rate a unit is drawn once in 1.0 commits", `skip\s+e2e TestIdle.*needs a moon`)
+	s.expect(t.Context(), "rotate", true, "rotation: 3 of 3 units; at this rate a unit is drawn once in 1.0 commits", `skip\s+test/e2e TestIdle.*needs a moon`)
 	commit := regexp.MustCompile(`COMMIT=\w+`).FindString(s.said.String())
 	s.write("README.md", "figures")
 	s.commit()
 	s.expect(t.Context(), "rotate -time 0s", true, commit)
 	s.write("test/e2e/more_test.go", "package sample\nimport `testing`\nfunc TestNew(t *testing.T) { t.Fail() }")
 	s.commit()
-	if s.expect(t.Context(), "rotate -only New", false, "FAILED e2e TestNew"); strings.Contains(s.said.String(), commit) {
+	if s.expect(t.Context(), "rotate -only New", false, "FAILED test/e2e TestNew"); strings.Contains(s.said.String(), commit) {
 		t.Errorf("got the order of the last commit after a change of code:\n%s", s.said)
 	}
 }

@@ -32,12 +32,12 @@ var longest = []string{"cmd/novatui", "test/suite", "etcdops", "remote/ssh", "wo
 
 // parts splits the tests whose sample takes more than about five minutes. They choose with labtest.ChooseCases.
 var parts = map[string]int{
-	"e2e TestFaults":                         2,
-	"e2e TestKubeadm":                        2,
-	"e2e TestOpenShift":                      9,
-	"e2e TestOpenShiftUntil417":              2,
-	"e2e TestPodsKilledAgainAndAgain":        5,
-	"e2e TestReboot":                         3,
+	"test/e2e TestFaults":                         2,
+	"test/e2e TestKubeadm":                        2,
+	"test/e2e TestOpenShift":                      9,
+	"test/e2e TestOpenShiftUntil417":              2,
+	"test/e2e TestPodsKilledAgainAndAgain":        5,
+	"test/e2e TestReboot":                         3,
 	"test/distro TestScenarios":              8,
 	"test/kubeadm TestCampaign":              24,
 	"test/suite TestHandedOverAtEach":        9,

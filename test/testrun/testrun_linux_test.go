@@ -111,8 +111,8 @@ func TestCampaignsRunEachUnitOnceForACommit(t *testing.T) {
 	})
 	for range 2 {
 		s.expect(t.Context(), "campaigns", false, `packages +\w{8} +1 +1 +0 +0 `, `test/e2e +\w{8} +0 +1 +1 +0 `, "FAILED broken",
-			"FAILED e2e TestRed/a: .*got 1, want 2", "skipped e2e TestIdle/a: .*needs a moon", "NEVER RUN e2e TestIdle",
-			`to repeat e2e TestRed:\n.*-run=\^TestRed`)
+			"FAILED test/e2e TestRed/a: .*got 1, want 2", "skipped test/e2e TestIdle/a: .*needs a moon", "NEVER RUN test/e2e TestIdle",
+			`to repeat test/e2e TestRed:\n.*-run=\^TestRed`)
 	}
 	s.requireRun("TestRed", "TestIdle", "TestTier", "TestIdle")
 	s.write("lib/more.go", "package sample")
@@ -154,7 +154,7 @@ func TestInterruptedCampaignGoesOnWhereItWas(t *testing.T) {
 	testkit.Must(t, lab.SetDeadline(time.Now().Add(2*time.Minute)))
 	_, err = lab.Read(make([]byte, 1))
 	err = errors.Join(err, testkit.Poll(time.Minute, "the event of the last test", func() error {
-		files, _ := filepath.Glob(s.results + "/*/e2e/TestAll.json")
+		files, _ := filepath.Glob(s.results + "/*/test/e2e/TestAll.json")
 		events, _ := os.ReadFile(strings.Join(files, ""))
 		return testkit.Expect(strings.Contains(string(events), `"Test":"TestAll/long"`), "got %s", events)
 	}))
@@ -165,7 +165,7 @@ func TestInterruptedCampaignGoesOnWhereItWas(t *testing.T) {
 		t.Errorf("want the interrupted test's lab to end, got: %v", err)
 	}
 	t.Setenv("SAMPLE_HANG", "")
-	s.expect(t.Context(), "campaigns", false, `test/e2e +\w{8} +2 +1 +0 +0 `, `FAILED e2e TestAll/red_\(1\): .*flaky`)
+	s.expect(t.Context(), "campaigns", false, `test/e2e +\w{8} +2 +1 +0 +0 `, `FAILED test/e2e TestAll/red_\(1\): .*flaky`)
 	s.requireRun("TestAll/red_(1)", "TestAll/setup", "TestAll/long", "TestAll/setup", "TestAll/long")
 }
 
