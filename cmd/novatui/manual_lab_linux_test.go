@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"iter"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -74,9 +75,9 @@ func (s manualStep) selects(e manualExample) bool {
 	return e.page == "docs/"+s.page && strings.HasPrefix(e.command, "novatui "+s.command)
 }
 
-func listAllExamples(t *testing.T) (all []manualExample) {
+func listAllExamples(t *testing.T, root string) (all []manualExample) {
 	t.Helper()
-	for page, text := range readManual(t) {
+	for page, text := range readManual(t, root) {
 		examples, _ := listExamples(page, text)
 		all = append(all, examples...)
 	}
@@ -84,7 +85,7 @@ func listAllExamples(t *testing.T) (all []manualExample) {
 }
 
 func TestManualExamplesHaveSteps(t *testing.T) {
-	examples := listAllExamples(t)
+	examples := listAllExamples(t, thisManual)
 	for _, step := range slices.Concat(manualScenario, unrunExamples) {
 		i := slices.IndexFunc(examples, step.selects)
 		if i < 0 {
@@ -101,21 +102,46 @@ func TestManualExamplesHaveSteps(t *testing.T) {
 func TestManualExamplesShowRealOutput(t *testing.T) {
 	labtest.OnlyMore(t)
 	t.Parallel()
-	a, examples := newArchiveLab(t, 3), listAllExamples(t)
-	for _, step := range manualScenario {
-		i := slices.IndexFunc(examples, step.selects)
-		if i < 0 {
-			t.Fatalf("%s has no example of %s", step.page, step.command)
-		}
-		if step.prepare != nil {
-			step.prepare(a)
-		}
-		e := examples[i]
-		calls, err := listCalls(a.insertLabPaths(e.command))
-		a.check(err)
-		output := a.removeLabPaths(ansi.Strip(a.runOnTerminal(step.status, calls[0], step.dialogue...)))
+	for e, output := range runExamples(t, thisManual) {
 		if part, found := findMisquote(e.output, output); found {
 			t.Errorf("%s: the output of %s, above, does not have this in its place:\n%s", e.page, e.command, part)
+		}
+	}
+}
+
+// TestManualOfTheLastReleaseStillRuns requires the prompts and the exit status of each example. Its text may change.
+func TestManualOfTheLastReleaseStillRuns(t *testing.T) {
+	labtest.OnlyFull(t)
+	t.Parallel()
+	root := exportLastManual(t)
+	left := listAllExamples(t, root)
+	for e := range runExamples(t, root) {
+		left = slices.DeleteFunc(left, func(other manualExample) bool { return other == e })
+	}
+	for _, e := range left {
+		if !slices.ContainsFunc(unrunExamples, func(s manualStep) bool { return s.selects(e) }) {
+			t.Errorf("%s: %s is not in manualScenario", e.page, e.command)
+		}
+	}
+}
+
+// runExamples plays manualScenario in a lab, and yields each example that a manual has for it, with its real output.
+func runExamples(t *testing.T, root string) iter.Seq2[manualExample, string] {
+	return func(yield func(manualExample, string) bool) {
+		a, examples := newArchiveLab(t, 3), listAllExamples(t, root)
+		for _, step := range manualScenario {
+			if step.prepare != nil {
+				step.prepare(a)
+			}
+			i := slices.IndexFunc(examples, step.selects)
+			if i < 0 { // An earlier manual may lack it.
+				continue
+			}
+			calls, err := listCalls(a.insertLabPaths(examples[i].command))
+			a.check(err)
+			if !yield(examples[i], a.removeLabPaths(ansi.Strip(a.runOnTerminal(step.status, calls[0], step.dialogue...)))) {
+				return
+			}
 		}
 	}
 }

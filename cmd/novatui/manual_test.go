@@ -28,13 +28,22 @@ var (
 // manualExample is a command that a page shows after a prompt, with the output that it quotes.
 type manualExample struct{ page, command, output string }
 
-// readManual returns the text of the README and of each page for users, by its path in the repository.
-func readManual(t *testing.T) map[string]string {
+// thisManual is the root of the repository.
+const thisManual = "../.."
+
+// exportLastManual returns a root with the pages of the last release.
+func exportLastManual(t *testing.T) string {
 	t.Helper()
-	pages := map[string]string{"README.md": read(t, "../../README.md")}
-	testkit.Must(t, fs.WalkDir(os.DirFS("../.."), "docs", func(path string, _ fs.DirEntry, err error) error {
+	return testkit.ExportCommit(t, testkit.LastRelease, "README.md", "docs")
+}
+
+// readManual returns the text of the README and of each page for users, by its path below root.
+func readManual(t *testing.T, root string) map[string]string {
+	t.Helper()
+	pages := map[string]string{"README.md": read(t, root+"/README.md")}
+	testkit.Must(t, fs.WalkDir(os.DirFS(root), "docs", func(path string, _ fs.DirEntry, err error) error {
 		if strings.HasSuffix(path, ".md") && !strings.HasPrefix(path, "docs/dev/") {
-			pages[path] = read(t, "../../"+path)
+			pages[path] = read(t, root+"/"+path)
 		}
 		return err
 	}))
@@ -109,9 +118,14 @@ func parseScript(script string, isMention bool) error {
 	return err
 }
 
-func TestManualCommandsAreAccepted(t *testing.T) {
+func TestManualCommandsAreAccepted(t *testing.T) { requireAccepted(t, thisManual) }
+
+func TestManualOfTheLastReleaseIsAccepted(t *testing.T) { requireAccepted(t, exportLastManual(t)) }
+
+func requireAccepted(t *testing.T, root string) {
+	t.Helper()
 	count := 0
-	for page, text := range readManual(t) {
+	for page, text := range readManual(t, root) {
 		check := func(script string, isMention bool) {
 			count++
 			if err := parseScript(script, isMention); err != nil {

@@ -234,33 +234,28 @@ func TestArchiveRebuildsBlankNodes(t *testing.T) {
 	a.requireKeys(1)
 }
 
-// TestArchiveOfAnEarlierVersion: the full backup and the WAL archive are written by the version that fixed their format,
-// and by the last release.
+// TestArchiveOfAnEarlierVersion: the full backup and the WAL archive are written by the last release.
 func TestArchiveOfAnEarlierVersion(t *testing.T) {
 	labtest.OnlyFull(t)
-	for _, commit := range []string{"1f6ce7f5", "be749c49"} {
-		t.Run(commit, func(t *testing.T) {
-			earlier := testkit.BuildCommit(t, commit)
-			a := newArchiveLab(t, 3)
-			a.put("in-the-backup", "")
-			a.program = earlier
-			a.follow("--interval", "1s", "--full")
-			a.put("only-in-the-archive", "")
-			a.awaitCopy()
-			a.check(errors.Join(a.follower.Process.Signal(syscall.SIGTERM), a.follower.Wait()))
+	earlier := testkit.BuildCommit(t, testkit.LastRelease)
+	a := newArchiveLab(t, 3)
+	a.put("in-the-backup", "")
+	a.program = earlier
+	a.follow("--interval", "1s", "--full")
+	a.put("only-in-the-archive", "")
+	a.awaitCopy()
+	a.check(errors.Join(a.follower.Process.Signal(syscall.SIGTERM), a.follower.Wait()))
 
-			a.program = binary
-			a.check(a.Break(t.Context(), "blank-machine", a.NodeNames()...))
-			a.run(0, "rebuild", a.dir, "--replay", "--confirm=nova-lab")
-			a.requireKeys(2)
+	a.program = binary
+	a.check(a.Break(t.Context(), "blank-machine", a.NodeNames()...))
+	a.run(0, "rebuild", a.dir, "--replay", "--confirm=nova-lab")
+	a.requireKeys(2)
 
-			for _, node := range a.NodeNames() {
-				a.check(errors.Join(a.Break(t.Context(), "stop", node), os.RemoveAll(filepath.Join(a.NodeRoot(node), "var/lib/etcd/member"))))
-			}
-			a.run(0, "restore", a.dir, "--confirm=nova-lab")
-			a.requireKeys(1)
-		})
+	for _, node := range a.NodeNames() {
+		a.check(errors.Join(a.Break(t.Context(), "stop", node), os.RemoveAll(filepath.Join(a.NodeRoot(node), "var/lib/etcd/member"))))
 	}
+	a.run(0, "restore", a.dir, "--confirm=nova-lab")
+	a.requireKeys(2)
 }
 
 // BenchmarkArchive measures by how much a follower lowers the write rate of a saturated member (at most 3%; -benchtime

@@ -16,15 +16,8 @@ import (
 	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
-// lastRelease is the version that users upgrade from.
-const lastRelease = "be749c49"
-
-// promised are the first version with a promise of compatibility (docs/reference/promises.md), the one that extended it
-// to replays and rescues, and the last release.
-var promised = []string{"cd9cfaa", "1f6ce7f5", lastRelease}
-
-// earlier are the versions whose runs must be finished by this one: those, and the release before them.
-var earlier = append([]string{"38e4429"}, promised...)
+// earlier are the versions whose runs this one must finish and roll back. Stored runs stand for those between them.
+var earlier = []string{testkit.OldestPromised, testkit.LastRelease}
 
 // upgraded is a lab whose operator plans and begins a repair with an earlier version, and does everything
 // else with this one.
@@ -88,7 +81,7 @@ func TestEarlierVersionsAreFinished(t *testing.T) {
 // the cluster itself.
 func TestEarlierVersionsAreRolledBack(t *testing.T) {
 	labtest.OnlyFull(t)
-	for _, commit := range promised {
+	for _, commit := range earlier {
 		program := testkit.BuildCommit(t, commit)
 		for fault, points := range map[string][]string{
 			"corrupt-db":  {"step-done:stop/master-2"},
@@ -116,9 +109,9 @@ func TestEarlierVersionsAreRolledBack(t *testing.T) {
 // its writer found live. The wording may have changed since.
 func TestEarlierVersionsBundlesAreRead(t *testing.T) {
 	labtest.OnlyFull(t)
-	program := testkit.BuildCommit(t, lastRelease)
+	program := testkit.BuildCommit(t, testkit.LastRelease)
 	for _, fault := range []string{"corrupt-db", "lose-all"} {
-		t.Run(lastRelease+" "+fault, func(t *testing.T) {
+		t.Run(testkit.LastRelease+" "+fault, func(t *testing.T) {
 			t.Parallel()
 			w := quick(t)
 			named(t, fault).Break(t, w)

@@ -187,7 +187,7 @@ func KillAndResume(t testing.TB, w World, file, point string) (killed bool) {
 	if a.Exit == 0 {
 		return false
 	}
-	// Commit 38e4429 does not print where it was killed. A call that hangs also ends by a signal.
+	// A call that hangs also ends by a signal.
 	const exitBySignal = -1
 	if took := time.Since(began); a.Exit != exitBySignal || took >= Limit {
 		t.Fatalf("apply: exit %d after %s, want a kill at %s\n%s\n%s", a.Exit, took, point, tail(a.Stdout), tail(a.Stderr))
