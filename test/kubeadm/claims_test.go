@@ -246,7 +246,7 @@ func judgeSummary(d diagnosis) (f findings) {
 func judgeAgreement(screen string, d diagnosis) (f findings) {
 	text := unwrap(screen)
 	for _, cause := range d.Causes {
-		f.require(cause.ID == "unknown" || cause.ID == "slow-disk" || strings.Contains(text, cause.ID), "the screen lacks the cause %s of the JSON", cause.ID)
+		f.require(strings.Contains(text, cause.ID), "the screen lacks the cause %s of the JSON", cause.ID)
 		for _, c := range cause.Commands {
 			f.require(strings.Contains(dropTimes(screen), "\n    "+dropTimes(c.Command)), "the screen lacks a command of the JSON: %s", dropTimes(c.Command))
 		}
