@@ -3,7 +3,7 @@
 GOLANGCI_LINT = github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
 GOVULNCHECK = golang.org/x/vuln/cmd/govulncheck@v1.11.0
 GOSEC_SINCE = 0df1983a
-# It decides which tests run together: test/testrun/selection.go.
+# It decides which tests run together: test/testrun/selection.go and release.go.
 TESTRUN = go run ./test/testrun
 
 VERSION := $(shell git describe --tags --always --dirty 2>/dev/null)
@@ -74,40 +74,21 @@ rotation: need-hosts ## other slow tests, in the order of this commit or of COMM
 	$(TESTRUN) rotate -commit '$(COMMIT)' -time '$(TIME)' -only '$(value ONLY)'
 
 .PHONY: release-check
-release-check: need-hosts ## every test on a sample of its cases, and chaos from fresh seeds; resumes (root; ONLY=REGEX for a part; hours)
+release-check: need-hosts ## the slow tests that guard data and the main repairs; resumes (root; ONLY=REGEX for a part)
 	$(TESTRUN) release-check -only '$(value ONLY)'
 
 .PHONY: campaigns
-campaigns: ## every test on all its cases; resumes, and ends with a table (root; ONLY=REGEX for a part; many hours)
+campaigns: ## every test on all its cases; resumes (root for those on hosts; ONLY=REGEX for a part; many hours)
 	$(TESTRUN) campaigns -only '$(value ONLY)'
 
-.PHONY: test-full
-test-full: ## the campaigns that need no hosts (hours)
-	$(TESTRUN) campaigns -no-hosts
+.PHONY: slow
+slow: ## slow tests of one package, with their output and on uncommitted code: make slow IN=test/suite RUN=TestUnlock
+	@test -n '$(IN)' || { echo 'usage: make slow IN=DIRECTORY [RUN=REGEX]' >&2; exit 2; }
+	NOVATUI_TEST_TIER=full go test -tags e2e -count=1 -vet=off -v -timeout 8h -run '$(value RUN)' ./$(IN)
 
 .PHONY: need-hosts
 need-hosts:
 	@[ "$$(uname)" = Linux ] || { echo 'make $(MAKECMDGOALS): it needs Linux (Debian) and root' >&2; exit 1; }
-
-.PHONY: e2e
-e2e: need-hosts ## repair etcd on machines with systemd, kubelet and OpenSSH, etcd 3.4 to 3.7 (Linux, Debian, root; 12 minutes, longer where etcd and Kubernetes have to be built)
-	go test -tags e2e -count=1 -vet=off -timeout 45m ./test/e2e
-
-.PHONY: e2e-full
-e2e-full: need-hosts ## the same with every fault in every version, and a reboot of every node at every stage (several hours)
-	$(TESTRUN) campaigns -only '^e2e '
-
-.PHONY: e2e-kubeadm
-e2e-kubeadm: need-hosts ## check every claim and follow every screen on broken kubeadm clusters (root; ONLY=REGEX, or SLICE=N SEED=N, for a part)
-	go test -tags e2e -count=1 -vet=off -v -timeout 3h ./test/kubeadm
-
-.PHONY: e2e-mutations
-e2e-mutations: need-hosts ## diagnose and repair faults that are generated from a kubeadm cluster's own files (root; COUNT=100 SEED=1, ONLY=REGEX for a part, REPAIR=0)
-	COUNT=$${COUNT:-100} REPAIR=$${REPAIR:-1} go test -tags e2e -count=1 -vet=off -v -timeout 3h -run '^TestMutations$$' ./test/kubeadm
-
-.PHONY: e2e-distro
-e2e-distro: need-hosts ## diagnose faults and follow the runbooks on stand-ins for K3s, RKE2 and k0s (root; ONLY=TestScenarios/k0s for a part)
-	NOVATUI_TEST_TIER=full go test -tags e2e -count=1 -vet=off -v -timeout 3h -run '$(ONLY)' ./test/distro
 
 .PHONY: samples
 samples: need-hosts ## break etcd 3.4 to 3.7 in every way and keep what it says for the diagnosis (root; ONLY=TestMakeSamples/wal-crc for a part)
@@ -116,18 +97,6 @@ samples: need-hosts ## break etcd 3.4 to 3.7 in every way and keep what it says 
 .PHONY: healthy-logs
 healthy-logs: need-hosts ## keep the whole logs of clusters that end healthy, for the log reader (root; ONLY=3.5-nospace or ONLY=kubeadm for a part; 20 minutes)
 	NOVATUI_MAKE_HEALTHY_LOGS=$(CURDIR)/etcdops/diagnosis/explain/testdata/healthy go test -tags e2e -p 1 -count=1 -vet=off -v -timeout 60m -run 'TestMakeHealthyLogs/$(ONLY)' ./test/samples ./test/kubeadm
-
-.PHONY: chaos
-chaos: ## random faults at random moments of random procedures in the lab, 300 seeds (NOVATUI_CHAOS_RUNS, _FROM, _LABS at once; an hour or two)
-	NOVATUI_CHAOS_RUNS=$${NOVATUI_CHAOS_RUNS:-300} go test -count=1 -v -timeout 6h -run TestChaos ./test/chaos
-
-.PHONY: chaos-e2e
-chaos-e2e: need-hosts ## the same on real machines, 40 seeds (root; half an hour)
-	NOVATUI_CHAOS_RUNS=$${NOVATUI_CHAOS_RUNS:-40} go test -tags e2e -count=1 -v -timeout 4h -run TestHosts ./test/chaos
-
-.PHONY: past
-past: ## judge every loss statement on clusters with a past, 200 seeds (NOVATUI_PAST_RUNS, _FROM, _LABS at once; NOVATUI=PROGRAM tests that one)
-	NOVATUI_PAST_RUNS=$${NOVATUI_PAST_RUNS:-200} go test -count=1 -vet=off -v -timeout 6h -parallel $${NOVATUI_PAST_LABS:-4} -run TestPast ./test/past
 
 .PHONY: lint
 lint: ## golangci-lint, and gosec on newer code (the first run builds it, which takes minutes)

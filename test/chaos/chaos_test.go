@@ -160,17 +160,12 @@ func TestChaos(t *testing.T) {
 // broken says that it cannot be used again; the test that is given to world
 // lasts as long as the campaign.
 func (c campaign) run(t *testing.T, decide func(seed uint64) chaos.Scenario, world func(*testing.T, chaos.Scenario) chaos.World, broken func()) {
-	runs, budget := 0, labtest.StartBudget(t)
-	for seed := c.first; seed < c.end && !budget.IsSpent(); seed += c.worlds {
+	for seed := c.first; seed < c.end; seed += c.worlds {
 		s := decide(seed)
 		w := world(t, s)
-		runs++
 		if !t.Run(fmt.Sprintf("seed-%d", seed), func(t *testing.T) { one(t, w, s) }) {
 			broken()
 		}
-	}
-	if runs == 0 && c.first < c.end {
-		t.Error("nothing was run")
 	}
 }
 

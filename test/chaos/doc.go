@@ -1,8 +1,7 @@
 // Package chaos is the fault campaign: random faults at random moments of
 // random procedures, all of it decided from a seed before it begins, in the lab
-// (make chaos, a slice of it in make test) and on real machines (make
-// chaos-e2e). After each run one judge, who looks from outside and asks nothing
-// of novatui, checks the promises:
+// and on real machines. After each run one judge, who looks from outside and
+// asks nothing of novatui, checks the promises:
 //
 //   - A: the old data are there, renamed and never deleted, byte for byte what
 //     was broken;

@@ -37,11 +37,7 @@ func TestPairsOfMutations(t *testing.T) {
 	place := kit.Places()[0]
 	m := startMutator(startCluster(t, place, 3), place)
 	var scores []score
-	budget := labtest.StartBudget(t)
 	for _, pair := range drawPairs(drawMutations(m.listFaults(), uint64(seed)), count) {
-		if budget.IsSpent() {
-			break
-		}
 		began := time.Now()
 		both := mutation{name: pair[0].name + " + " + pair[1].name, nodes: slices.Concat(pair[0].nodes, pair[1].nodes)}
 		m.note("PAIR %s", both.name)

@@ -73,8 +73,7 @@ func TestMutations(t *testing.T) {
 				if count > len(drawn) {
 					t.Fatalf("COUNT=%d, but there are only %d mutations", count, len(drawn))
 				}
-				budget := labtest.StartBudget(t)
-				for !budget.IsSpent() {
+				for {
 					i := taken.Add(1) - 1
 					if i >= int64(count) {
 						break

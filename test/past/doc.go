@@ -1,4 +1,4 @@
-// Package past is the campaign of clusters with a past (make past).
+// Package past is the campaign of clusters with a past.
 //
 // A seed draws two to five events, such as a restore or a lagging follower, and they happen to a lab that is written to
 // as an API server would. The last of them break the cluster, and novatui repairs it as its diagnosis recommends.

@@ -110,15 +110,9 @@ func TestPast(t *testing.T) {
 	if os.Getenv("NOVATUI_PAST_SEED") == "" {
 		runCases(t)
 	}
-	budget := labtest.StartBudget(t)
 	for _, seed := range seeds {
-		if budget.IsSpent() {
-			break
-		}
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
-			if !budget.IsLimited() { // A parallel test begins only after this loop, so the budget could not stop it.
-				t.Parallel()
-			}
+			t.Parallel()
 			r, log := runSeed(t, drawScenario(seed), (*world).recoverCluster)
 			mu.Lock()
 			results = append(results, r)
@@ -131,7 +125,7 @@ func TestPast(t *testing.T) {
 				t.Errorf("the cluster was %s", r.outcome)
 			}
 			if t.Failed() || r.failure != nil || os.Getenv("NOVATUI_PAST_SEED") != "" {
-				t.Logf("%s\nTo repeat it: NOVATUI_PAST_SEED=%d make past", log, seed)
+				t.Logf("%s\nTo repeat it: NOVATUI_PAST_SEED=%d make slow IN=test/past RUN=TestPast", log, seed)
 			}
 		})
 	}

@@ -144,7 +144,7 @@ func TestRemove(t *testing.T) {
 // becomes a cluster of one. Both come back together, a majority of the old cluster, and are
 // told to stop; then the cluster grows to its old size.
 func TestSalvageOfOneSurvivor(t *testing.T) {
-	labtest.OnlyFull(t) // make e2e has it on hosts: TestGone
+	labtest.OnlyFull(t) // test/e2e has it on hosts: TestGone
 	t.Parallel()
 	w := quick(t)
 	before, err := w.Keys(t.Context(), w.nodes[0])

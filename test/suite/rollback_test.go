@@ -267,7 +267,7 @@ func (w *labWorld) takeBack(t *testing.T, points ...string) {
 // data lie in their place again, byte for byte, and a restore still repairs the
 // cluster.
 func TestRollbackOfARestore(t *testing.T) {
-	labtest.OnlyFull(t) // make e2e takes one back, on real machines
+	labtest.OnlyFull(t) // test/e2e takes one back, on real machines
 	t.Parallel()
 	w, c := quick(t), named(t, "lose-all")
 	keys := c.Break(t, w)

@@ -1,6 +1,6 @@
 // Package suite is the procedures' common test: break a real cluster, let
 // novatui diagnose, plan and apply, and judge the result from outside. It runs
-// over the lab (make test) and over real hosts (make e2e) through the World
+// over the lab and over real hosts (test/e2e) through the World
 // interface, and it never looks into novatui's own packages for the answer.
 package suite
 

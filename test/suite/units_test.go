@@ -19,7 +19,7 @@ import (
 // configuration file, and there is no env file. It is diagnosed and repaired as any other, and what its
 // unit says is what it said before.
 func TestSettingsElsewhere(t *testing.T) {
-	labtest.OnlyFull(t) // make e2e has them on real machines (TestForms)
+	labtest.OnlyFull(t) // test/e2e has them on real machines (TestForms)
 	t.Parallel()
 	w := quick(t)
 	units := map[string]string{}

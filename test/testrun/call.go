@@ -23,9 +23,9 @@ import (
 type call struct {
 	name string
 	dirs []string
-	// tests are the names of the tests or subtests to run. Without any, all run.
-	tests []string
-	flags []string
+	// tests are the names of the tests or subtests to run. Without any, all run that are not in skip.
+	tests, skip []string
+	flags       []string
 	// env overrides the caller's environment, which overrides defaults.
 	env, defaults []string
 	race          bool
@@ -38,7 +38,7 @@ type call struct {
 // partialVariables would choose another program, or a part of a test, while the result stands for the whole.
 var partialVariables = []string{
 	"NOVATUI", "HOLD", "ONLY", "SLICE", "NOVATUI_CHAOS_SEED", "NOVATUI_PAST_SEED",
-	labtest.SampleVariable, labtest.PartVariable, labtest.TimeVariable,
+	labtest.SampleVariable, labtest.PartVariable,
 }
 
 // quoteTests returns the pattern for go test's -run or -skip that matches exactly these tests or subtests.
@@ -58,6 +58,9 @@ func (c call) listArguments() []string {
 	}
 	if len(c.tests) > 0 {
 		args = append(args, "-run="+quoteTests(c.tests...))
+	}
+	if len(c.skip) > 0 {
+		args = append(args, "-skip="+quoteTests(c.skip...))
 	}
 	for _, dir := range c.dirs {
 		args = append(args, "./"+dir)

@@ -7,7 +7,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strconv"
+	"regexp"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -44,78 +45,22 @@ func (r result) isFinal() bool {
 	return r.isFinished() && (r.outcomes.contains(failed) || len(r.listNeverRun()) == 0)
 }
 
-// findNewest returns the unit's result that has begun last, also an interrupted one, or one without outcomes.
-func (t tree) findNewest(u unit) (newest result, err error) {
-	commits, err := os.ReadDir(t.results)
-	if err != nil {
-		return newest, fmt.Errorf("no campaign has run: %w", err)
-	}
-	newest.unit = u
-	for _, commit := range commits {
-		if !commit.IsDir() {
-			continue
-		}
-		r, err := t.readResult(u, commit.Name())
-		if err != nil {
-			return newest, err
-		}
-		if r.outcomes.findPackage().began.After(newest.outcomes.findPackage().began) {
-			newest = r
-		}
-	}
-	return newest, nil
-}
-
-func (t tree) listNewest(ctx context.Context, chosen filter) ([]result, error) {
-	units, err := t.listUnits(ctx, chosen)
-	if err != nil {
-		return nil, err
-	}
-	results := make([]result, len(units))
-	for i, u := range units {
-		if results[i], err = t.findNewest(u); err != nil {
-			return nil, err
-		}
-	}
-	return results, nil
-}
-
-func (t tree) reportNewest(ctx context.Context, chosen filter) error {
-	results, err := t.listNewest(ctx, chosen)
+func (t tree) runAllCampaigns(ctx context.Context, chosen *regexp.Regexp) error {
+	units, err := t.listUnits(ctx)
 	if err != nil {
 		return err
 	}
-	return printTable(t.out, results)
-}
-
-// checkRelease is a campaign over a sample of each test's cases, with fresh seeds and time limits for the searches.
-func (t tree) checkRelease(ctx context.Context, chosen filter) error {
-	commit, err := t.findCodeCommit(ctx, "HEAD")
-	if err != nil {
-		return err
-	}
-	sample, err := t.readSampleSeed(ctx, commit)
-	if err != nil {
-		return err
-	}
-	// Its results must not stand in for those of the campaigns.
-	t.results = filepath.Join(t.results, "release-check")
-	seed, err := strconv.ParseUint(commit[:8], 16, 32) // Each commit searches elsewhere, and a resume in the same place.
-	if err != nil {
-		return fmt.Errorf("reading the hash of the commit: %w", err)
-	}
-	s := scope{purpose: forRelease, sample: sample, freshSeed: seed + 1_000_000}
-	return t.runCampaigns(ctx, chosen, s)
+	return t.runCampaigns(ctx, units, chosen, scope{purpose: forCampaign})
 }
 
 // runCampaigns runs each unit once for a commit. A failure is not tried again: a test that passes the second time has failed.
-func (t tree) runCampaigns(ctx context.Context, chosen filter, s scope) error {
+func (t tree) runCampaigns(ctx context.Context, units []unit, chosen *regexp.Regexp, s scope) error {
 	began := time.Now()
 	commit, err := t.readCommit(ctx)
 	if err != nil {
 		return err
 	}
-	units, err := t.listUnits(ctx, chosen)
+	units, err = chooseUnits(units, chosen)
 	if err = errors.Join(err, t.requireCommit(ctx, commit)); err != nil {
 		return err
 	}
@@ -146,6 +91,9 @@ func (t tree) runCampaigns(ctx context.Context, chosen filter, s scope) error {
 	err = printTable(t.out, results)
 	for _, r := range results {
 		if r.outcomes.contains(failed) {
+			if r.shows != "" {
+				fmt.Fprintf(t.out, "%s must show that %s\n", r.unit, r.shows)
+			}
 			fmt.Fprintf(t.out, "to repeat %s:\n  %s\n", r.unit, attempt{call: r.prepareCall(s), outcomes: r.outcomes}.formatRepeat())
 		}
 	}
@@ -191,7 +139,7 @@ func (r result) prepareRest(s scope) call {
 		}
 	}
 	c := r.prepareCall(s)
-	c.flags = append(c.flags, "-skip="+quoteTests(ended...))
+	c.skip = slices.Concat(c.skip, ended)
 	return c
 }
 

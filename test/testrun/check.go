@@ -153,5 +153,8 @@ func (a attempt) formatRepeat() string {
 	if len(a.tests) == 0 {
 		a.tests = a.outcomes.listFailedTests()
 	}
+	if len(a.tests) > 0 {
+		a.skip = nil
+	}
 	return a.formatCommand()
 }

@@ -105,9 +105,9 @@ func TestEveryUnitComesFirstForSomeCommit(t *testing.T) {
 	for i := range 40 {
 		units = append(units, unit{dir: "test/e2e", test: fmt.Sprint("Test", i)})
 	}
-	first := map[unit]bool{}
+	first := map[string]bool{}
 	for commit := range 500 {
-		first[shuffleUnits(units, fmt.Sprint(commit))[0]] = true
+		first[shuffleUnits(units, fmt.Sprint(commit))[0].test] = true
 	}
 	if len(first) != len(units) {
 		t.Errorf("500 commits have begun with %d units, want all %d", len(first), len(units))
@@ -137,22 +137,34 @@ func TestCallsKeepToTheLanesAndTheDeadline(t *testing.T) {
 	})
 }
 
-func TestReleaseCheckSamplesAndLeavesTheCampaignsToRun(t *testing.T) {
-	const report = `func report(t *testing.T, variables ...string) {
-		for _, name := range variables { t.Run(os.Getenv(name), note) }
-	}
-	`
-	s := newSample(t, map[string]string{
-		"test/past":   report + `func TestPast(t *testing.T) { report(t, "NOVATUI_PAST_FROM", "` + labtest.TimeVariable + `") }`,
-		"test/distro": report + `func TestScenarios(t *testing.T) { report(t, "` + labtest.SampleVariable + `", "` + labtest.PartVariable + `") }`,
-	})
-	const only = " -only Past|Scenarios.2/"
-	s.expect(t.Context(), "release-check"+only, true, "left to run: 2")
-	s.expect(t.Context(), "campaigns"+only, true, "left to run: 2")
-	log, err := os.ReadFile(os.Getenv("SAMPLE_LOG")) //nolint:gosec // The test has set it.
-	testkit.Must(t, err)
-	const want = `^TestPast/\d{7,} TestPast/\d+m0s TestScenarios/\d{4}-W\d\d TestScenarios/2/\d+ TestPast/#00 TestPast/#01 TestScenarios/#00 TestScenarios/2/\d+$`
-	if got := strings.Join(strings.Fields(string(log)), " "); !regexp.MustCompile(want).MatchString(got) {
-		t.Errorf("the tests got %s, want %s", got, want)
+func TestRotationLeavesOutWhatMakeTestHasRun(t *testing.T) {
+	s := newSample(t, map[string]string{"lib": `func TestQuick(t *testing.T) { note(t) }`, "test/e2e": `func TestSlow(t *testing.T) { note(t) }`})
+	s.expect(t.Context(), "rotate", true, "rotation: 1 of 1 units")
+	s.requireRun("TestSlow")
+}
+
+func TestQuickTestsOfTheCommandAreOneUnit(t *testing.T) {
+	s := newSample(t, map[string]string{"cmd/novatui": `func TestA(t *testing.T) { note(t) }; func TestB(t *testing.T) { note(t) }
+		func TestSlow(t *testing.T) { /* labtest.OnlyFull(t) */ note(t) }`})
+	s.expect(t.Context(), "campaigns", true, "units: 2,")
+	s.requireRun("TestSlow", "TestA", "TestB")
+}
+
+func TestReleaseCheckRunsItsListAndLeavesTheCampaignsToRun(t *testing.T) {
+	s := newSample(t, map[string]string{"test/e2e": `func TestOther(t *testing.T) { note(t) }
+		func TestSampled(t *testing.T) { if os.Getenv("` + labtest.SampleVariable + `") != "" && os.Getenv("ONLY") == "x" { note(t) } }
+		func TestAll(t *testing.T) { if os.Getenv("` + labtest.SampleVariable + `") == "" { t.Run("a", note); t.Run("b", note) } }`})
+	s.scratch = t.TempDir()
+	all := regexp.MustCompile("")
+	list := []safeguard{{dir: "test/e2e", tests: []string{"TestSampled", "TestAll/b"}, env: []string{"ONLY=x"}}}
+	testkit.Must(t, s.checkRelease(t.Context(), list, all))
+	s.requireRun("TestSampled", "TestAll/b")
+	s.expect(t.Context(), "campaigns", true, "left to run: 3")
+
+	for _, renamed := range []string{"TestGone", "TestAll/gone"} {
+		err := s.checkRelease(t.Context(), []safeguard{{dir: "test/e2e", tests: []string{renamed}}}, all)
+		if err == nil || !strings.Contains(s.said.String(), "NEVER RUN test/e2e "+renamed) {
+			t.Errorf("%s: got %v, want a failure\n%s", renamed, err, s.said)
+		}
 	}
 }

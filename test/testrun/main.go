@@ -1,5 +1,5 @@
 // Testrun decides which tests run together, runs them side by side, and says where the time goes. It is run from the
-// root of the module, by the Makefile and by .ci/run. selection.go says what runs where.
+// root of the module, by the Makefile and by .ci/run. selection.go and release.go say what runs where.
 package main
 
 import (
@@ -25,11 +25,9 @@ const usage = `usage: testrun COMMAND
   core                          run the slow tests that CI runs on every commit
   rotate [-commit HASH] [-time 20m] [-only REGEX]
                                 run other slow tests, in the commit's order, and start none after that time
-  release-check [-only REGEX]   run a sample of every test at the full tier, and search from fresh seeds
-  campaigns [-only REGEX] [-no-hosts]
-                                run every test whole at the full tier; like release-check, it resumes
-  list [-only REGEX]            print the names of the units
-  report [-only REGEX]          print each unit's newest result of a campaign, of whichever commit
+  release-check [-only REGEX]   run what guards data and the main repairs; it resumes
+  campaigns [-only REGEX]       run every test on all its cases; it resumes
+  list [-only REGEX]            print the names of the units of the rotation and the campaigns
   slowest FILE...               print the slowest packages and tests in the output of go test -json
 With RESULTS=DIR, as in CI, the first four keep their events there, use no cached result, and retry what has failed once`
 
@@ -70,7 +68,6 @@ func (t tree) runCommand(ctx context.Context, args []string) (err error) {
 	}
 	flags := flag.NewFlagSet(args[0], flag.ContinueOnError)
 	only := flags.String("only", "", "a regular expression for the names of the units")
-	noHosts := flags.Bool("no-hosts", false, "leave out the units that need hosts")
 	commit := flags.String("commit", "", "the commit that decides the order (default HEAD)")
 	limit := flags.Duration("time", 20*time.Minute, "for how long units are started")
 	flags.SetOutput(io.Discard)
@@ -79,8 +76,8 @@ func (t tree) runCommand(ctx context.Context, args []string) (err error) {
 	} else if *limit < 0 {
 		return fmt.Errorf("-time %s is negative", *limit)
 	}
-	chosen := filter{noHosts: *noHosts}
-	if chosen.names, err = regexp.Compile(*only); err != nil {
+	chosen, err := regexp.Compile(*only)
+	if err != nil {
 		return fmt.Errorf("-only: %w", err)
 	}
 	if t.scratch, err = os.MkdirTemp("", "novatui-testrun-"); err != nil {
@@ -98,13 +95,11 @@ func (t tree) runCommand(ctx context.Context, args []string) (err error) {
 	case "rotate":
 		return t.runRotation(ctx, cmp.Or(*commit, "HEAD"), chosen, *limit)
 	case "release-check":
-		return t.checkRelease(ctx, chosen)
+		return t.checkRelease(ctx, releaseCheck, chosen)
 	case "campaigns":
-		return t.runCampaigns(ctx, chosen, scope{purpose: forCampaign})
+		return t.runAllCampaigns(ctx, chosen)
 	case "list":
 		return t.printUnits(ctx, chosen)
-	case "report":
-		return t.reportNewest(ctx, chosen)
 	case "slowest":
 		return t.printSlowest(flags.Args())
 	}

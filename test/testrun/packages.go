@@ -25,16 +25,21 @@ type testPackage struct {
 	readsTree bool
 	// isConcurrent means that its code starts goroutines, or guards against those of its callers.
 	isConcurrent bool
+	// hasTiers means that it may run more than make test does.
+	hasTiers bool
 }
 
 type test struct {
 	name       string
 	needsHosts bool
+	// isSlow means that it asks for a tier in its own body.
+	isSlow bool
 }
 
 var (
 	testName    = regexp.MustCompile(`^(Test|Fuzz|Example)($|\P{Ll})`)
-	treeReader  = regexp.MustCompile(`labtest\.(Build|Program)|testkit\.BuildCommit|Command\w*\(.*"(go|git)"`)
+	treeReader  = regexp.MustCompile(`labtest\.(Build|Program)|testkit\.(Build|Export)Commit|Command\w*\(.*"(go|git)"`)
+	tierReader  = regexp.MustCompile(`/(labtest|scripttest)"|^//go:build e2e`)
 	concurrency = regexp.MustCompile(`\tgo \w|\.Go\(|remote\.Each\(|sync\.(RW)?Mutex`)
 )
 
@@ -73,6 +78,7 @@ func (p *testPackage) addFile(path string) error {
 		return err
 	}
 	p.readsTree = p.readsTree || treeReader.Match(source)
+	p.hasTiers = p.hasTiers || tierReader.Match(source)
 	if !strings.HasSuffix(path, "_test.go") {
 		p.isConcurrent = p.isConcurrent || concurrency.Match(source)
 		return nil
@@ -84,8 +90,20 @@ func (p *testPackage) addFile(path string) error {
 	for _, declaration := range file.Decls {
 		f, ok := declaration.(*ast.FuncDecl)
 		if ok && f.Recv == nil && testName.MatchString(f.Name.Name) && f.Name.Name != "TestMain" {
-			p.tests = append(p.tests, test{name: f.Name.Name, needsHosts: bytes.HasPrefix(source, []byte("//go:build e2e"))})
+			p.tests = append(p.tests, test{
+				name: f.Name.Name, needsHosts: bytes.HasPrefix(source, []byte("//go:build e2e")),
+				isSlow: bytes.Contains(source[f.Pos()-file.FileStart:f.End()-file.FileStart], []byte("labtest.Only")),
+			})
 		}
 	}
 	return nil
+}
+
+func findTest(packages []testPackage, dir, name string) (found test, exists bool) {
+	for _, p := range packages {
+		if i := slices.IndexFunc(p.tests, func(t test) bool { return t.name == name }); p.dir == dir && i >= 0 {
+			return p.tests[i], true
+		}
+	}
+	return found, false
 }

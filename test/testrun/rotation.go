@@ -6,12 +6,13 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"time"
 )
 
 // runRotation runs the tests that CI's core leaves, in an order that a commit decides, and starts none after the limit.
-func (t tree) runRotation(ctx context.Context, commit string, chosen filter, limit time.Duration) error {
+func (t tree) runRotation(ctx context.Context, commit string, chosen *regexp.Regexp, limit time.Duration) error {
 	began := time.Now()
 	commit, err := t.findCodeCommit(ctx, commit)
 	if err != nil {
@@ -21,8 +22,11 @@ func (t tree) runRotation(ctx context.Context, commit string, chosen filter, lim
 	if err != nil {
 		return err
 	}
-	units, err := t.listUnits(ctx, chosen)
+	units, err := t.listUnits(ctx)
 	if err != nil {
+		return err
+	}
+	if units, err = chooseUnits(units, chosen); err != nil {
 		return err
 	}
 	var calls []call
@@ -30,7 +34,7 @@ func (t tree) runRotation(ctx context.Context, commit string, chosen filter, lim
 		calls = append(calls, u.prepareCall(scope{purpose: forRotation, sample: sample}))
 	}
 	repeat := fmt.Sprintf("make rotation COMMIT=%.12s TIME=%s", commit, limit)
-	if only := chosen.names.String(); only != "" {
+	if only := chosen.String(); only != "" {
 		repeat += " " + quoteWord("ONLY="+only)
 	}
 	fmt.Fprintf(t.out, "rotation for %s; to repeat it: %s\n", limit, repeat)
@@ -43,9 +47,9 @@ func (t tree) runRotation(ctx context.Context, commit string, chosen filter, lim
 	return err
 }
 
-// rotates leaves out what the core has run, and the fuzzers, whose findings need not come from the commit.
+// rotates leaves out what make test and the core have run, and the fuzzers, whose findings need not come from the commit.
 func (u unit) rotates() bool {
-	return !u.fuzz && !slices.ContainsFunc(core, func(c unit) bool { return c.nameTest() == u.nameTest() })
+	return !u.fuzz && (!u.isQuick || u.race) && !slices.ContainsFunc(core, func(c unit) bool { return c.nameTest() == u.nameTest() })
 }
 
 func shuffleUnits(units []unit, commit string) []unit {

@@ -1,13 +1,9 @@
 package main
 
-import (
-	"fmt"
-	"time"
+import "strings"
 
-	"github.com/novatui/novatui/test/testkit/labtest"
-)
-
-// This file says what runs where. A test that it does not name is in the rotation, the release check and the campaigns.
+// This file says what CI runs, and how the campaigns are divided. A test that it does not name is in the rotation and
+// in the campaigns. The release check has its own list, in release.go.
 
 // core are the slow tests that CI runs on every commit, at the ci tier.
 var core = []unit{
@@ -32,12 +28,12 @@ var longest = []string{"cmd/novatui", "test/suite", "etcdops", "remote/ssh", "wo
 
 // parts splits the tests whose sample takes more than about five minutes. They choose with labtest.ChooseCases.
 var parts = map[string]int{
-	"test/e2e TestFaults":                         2,
-	"test/e2e TestKubeadm":                        2,
-	"test/e2e TestOpenShift":                      9,
-	"test/e2e TestOpenShiftUntil417":              2,
-	"test/e2e TestPodsKilledAgainAndAgain":        5,
-	"test/e2e TestReboot":                         3,
+	"test/e2e TestFaults":                    2,
+	"test/e2e TestKubeadm":                   2,
+	"test/e2e TestOpenShift":                 9,
+	"test/e2e TestOpenShiftUntil417":         2,
+	"test/e2e TestPodsKilledAgainAndAgain":   5,
+	"test/e2e TestReboot":                    3,
 	"test/distro TestScenarios":              8,
 	"test/kubeadm TestCampaign":              24,
 	"test/suite TestHandedOverAtEach":        9,
@@ -49,37 +45,32 @@ var parts = map[string]int{
 
 // search is a test that draws its cases from seeds.
 type search struct {
-	// count is the variable that says how many a campaign draws, with its value. from is the one for the first seed.
-	count, from string
-	// limit is for how long the release check draws.
-	limit time.Duration
-	// slice replaces count in the rotation, for a test that has no short list of seeds of its own. A fresh seed would
-	// fail a commit for a bug that is older.
+	// count is the variable that says how many a campaign draws, with its value.
+	count string
+	// slice replaces count elsewhere, for a test that has no short list of seeds of its own. A fresh seed would fail a
+	// commit for a bug that is older.
 	slice []string
 }
 
 var searches = map[string]search{
-	"test/chaos TestChaos":              {count: "NOVATUI_CHAOS_RUNS=300", from: "NOVATUI_CHAOS_FROM", limit: 8 * time.Minute},
-	"test/chaos TestChaosRebuild":       {count: "NOVATUI_CHAOS_RUNS=30", from: "NOVATUI_CHAOS_FROM", limit: 2 * time.Minute},
-	"test/chaos TestChaosRecovery":      {count: "NOVATUI_CHAOS_RUNS=40", from: "NOVATUI_CHAOS_FROM", limit: 3 * time.Minute},
-	"test/chaos TestHosts":              {count: "NOVATUI_CHAOS_RUNS=40", from: "NOVATUI_CHAOS_FROM", limit: 3 * time.Minute},
-	"test/kubeadm TestMutations":        {count: "COUNT=100", from: "SEED", limit: 5 * time.Minute, slice: []string{"COUNT=4"}},
-	"test/kubeadm TestPairsOfMutations": {count: "PAIRS=20", from: "SEED", limit: 3 * time.Minute, slice: []string{"PAIRS=1"}},
-	"test/past TestPast":                {count: "NOVATUI_PAST_RUNS=200", from: "NOVATUI_PAST_FROM", limit: 8 * time.Minute},
+	"test/chaos TestChaos":              {count: "NOVATUI_CHAOS_RUNS=300"},
+	"test/chaos TestChaosRebuild":       {count: "NOVATUI_CHAOS_RUNS=30"},
+	"test/chaos TestChaosRecovery":      {count: "NOVATUI_CHAOS_RUNS=40"},
+	"test/chaos TestHosts":              {count: "NOVATUI_CHAOS_RUNS=40"},
+	"test/kubeadm TestMutations":        {count: "COUNT=100", slice: []string{"COUNT=4"}},
+	"test/kubeadm TestPairsOfMutations": {count: "PAIRS=20", slice: []string{"PAIRS=1"}},
+	"test/past TestPast":                {count: "NOVATUI_PAST_RUNS=200"},
 }
 
-func (s search) listVariables(in scope) []string {
-	switch in.purpose {
-	case forCampaign:
-		return []string{s.count}
-	case forRelease:
-		return []string{s.count, fmt.Sprint(s.from, "=", in.freshSeed), labtest.TimeVariable + "=" + s.limit.String()}
-	default:
-		return s.slice
+func (s search) listVariables(p purpose) []string {
+	if p == forCampaign {
+		return strings.Fields(s.count)
 	}
+	return s.slice
 }
 
-var fuzzTimes = map[purpose]string{forCampaign: "1m", forRelease: "5s"}
+// fuzzTime is for how long the campaigns fuzz each function. Elsewhere only its seeds run.
+const fuzzTime = "1m"
 
 // timeouts end a test binary that hangs. The core's leaves room to build the hosts' images and Kubernetes.
 var timeouts = map[purpose]string{forCampaign: "8h", forRelease: "1h", forRotation: "30m", forCore: "45m"}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -27,7 +26,6 @@ var optional = map[string]string{
 // row is a campaign. It counts the tests that have no subtests, and those that have failed by themselves.
 type row struct {
 	name       string
-	commits    []string
 	counts     map[status]int
 	unfinished int
 	took       time.Duration
@@ -49,10 +47,10 @@ func printTable(out io.Writer, results []result) error {
 		}
 	}
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "\nCAMPAIGN\tCOMMIT\tPASSED\tFAILED\tSKIPPED\tUNITS LEFT\tTIME")
+	fmt.Fprintln(table, "\nCAMPAIGN\tPASSED\tFAILED\tSKIPPED\tUNITS LEFT\tTIME")
 	for _, r := range rows {
 		unproved += r.counts[failed] + r.unfinished
-		fmt.Fprintf(table, "%s\t%s\t%d\t%d\t%d\t%d\t%s\n", r.name, cmp.Or(strings.Join(r.commits, ","), "-"),
+		fmt.Fprintf(table, "%s\t%d\t%d\t%d\t%d\t%s\n", r.name,
 			r.counts[passed], r.counts[failed], r.counts[skipped], r.unfinished, r.took.Round(time.Second))
 	}
 	if err := table.Flush(); err != nil {
@@ -72,9 +70,6 @@ func (r *row) addResult(added result) (notes []string) {
 	if !added.isFinished() {
 		r.unfinished++
 	}
-	if commit := fmt.Sprintf("%.8s", added.commit); len(added.outcomes) > 0 && !slices.Contains(r.commits, commit) {
-		r.commits = append(r.commits, commit)
-	}
 	r.took += added.outcomes.findPackage().took
 	for _, o := range added.outcomes {
 		name := unit{dir: added.dir, test: o.name}
@@ -91,8 +86,12 @@ func (r *row) addResult(added result) (notes []string) {
 	return notes
 }
 
-// listNeverRun returns the tests that were skipped, or all of whose subtests were.
+// listNeverRun returns the tests that were skipped, or all of whose subtests were, and a unit's test that does not exist.
 func (r result) listNeverRun() (names []string) {
+	isOwn := func(o *outcome) bool { return o.name == r.test }
+	if r.outcomes.findPackage().status == passed && !slices.ContainsFunc(r.outcomes, isOwn) {
+		return []string{r.String()}
+	}
 	for _, o := range r.outcomes {
 		name := unit{dir: r.dir, test: o.name}.String()
 		if _, isOptional := optional[name]; isOptional || o.name == "" || strings.Contains(o.name, "/") {

@@ -110,23 +110,24 @@ func TestCampaignsRunEachUnitOnceForACommit(t *testing.T) {
 			func TestIdle(t *testing.T) { note(t); t.Run("a", func(t *testing.T) { t.Skip("needs a moon") }) }`,
 	})
 	for range 2 {
-		s.expect(t.Context(), "campaigns", false, `packages +\w{8} +1 +1 +0 +0 `, `test/e2e +\w{8} +0 +1 +1 +0 `, "FAILED broken",
+		s.expect(t.Context(), "campaigns", false, `packages +1 +1 +0 +0 `, `test/e2e +0 +1 +1 +0 `, "FAILED broken",
 			"FAILED test/e2e TestRed/a: .*got 1, want 2", "skipped test/e2e TestIdle/a: .*needs a moon", "NEVER RUN test/e2e TestIdle",
 			`to repeat test/e2e TestRed:\n.*-run=\^TestRed`)
 	}
-	s.requireRun("TestRed", "TestIdle", "TestTier", "TestIdle")
+	s.requireRun("TestTier", "TestRed", "TestIdle", "TestIdle")
 	s.write("lib/more.go", "package sample")
 	s.expect(t.Context(), "campaigns -only lib", false, "commit your changes")
 	s.commit()
 	s.expect(t.Context(), "campaigns -only lib", true)
-	s.requireRun("TestRed", "TestIdle", "TestTier", "TestIdle", "TestTier")
-	s.expect(t.Context(), "report", false, `packages +\w{8},\w{8} +1 +1 `)
+	s.requireRun("TestTier", "TestRed", "TestIdle", "TestIdle", "TestTier")
 }
 
 func TestResultOfATreeThatChangedIsDropped(t *testing.T) {
 	s := newSample(t, map[string]string{"lib": `func TestEdits(t *testing.T) { os.WriteFile("edited", nil, 0o600) }`})
 	s.expect(t.Context(), "campaigns", false, "commit your changes")
-	s.expect(t.Context(), "report", false, `packages +- +0 +0 +0 +1 `)
+	if kept, _ := filepath.Glob(s.results + "/*/lib/*.json"); len(kept) > 0 {
+		t.Errorf("got the results %q, want none", kept)
+	}
 }
 
 func TestInterruptedCampaignGoesOnWhereItWas(t *testing.T) {
@@ -145,8 +146,7 @@ func TestInterruptedCampaignGoesOnWhereItWas(t *testing.T) {
 	go func() {
 		defer close(ended)
 		defer hanging.Close()
-		s.expect(ctx, "campaigns", false, "the same command resumes", `test/e2e +\w{8} +1 +1 +0 +1 `)
-		s.expect(t.Context(), "report", false, `test/e2e +\w{8} +1 +1 +0 +1 `)
+		s.expect(ctx, "campaigns", false, "the same command resumes", `test/e2e +1 +1 +0 +1 `)
 	}()
 	lab, err := hanging.Accept()
 	testkit.Must(t, err)
@@ -165,7 +165,7 @@ func TestInterruptedCampaignGoesOnWhereItWas(t *testing.T) {
 		t.Errorf("want the interrupted test's lab to end, got: %v", err)
 	}
 	t.Setenv("SAMPLE_HANG", "")
-	s.expect(t.Context(), "campaigns", false, `test/e2e +\w{8} +2 +1 +0 +0 `, `FAILED test/e2e TestAll/red_\(1\): .*flaky`)
+	s.expect(t.Context(), "campaigns", false, `test/e2e +2 +1 +0 +0 `, `FAILED test/e2e TestAll/red_\(1\): .*flaky`)
 	s.requireRun("TestAll/red_(1)", "TestAll/setup", "TestAll/long", "TestAll/setup", "TestAll/long")
 }
 
@@ -229,6 +229,12 @@ func TestEveryTestBelongsToACampaign(t *testing.T) {
 	for _, u := range core {
 		u.test, _, _ = strings.Cut(u.test, "/")
 		named = append(named, u.String())
+	}
+	for _, s := range releaseCheck {
+		for _, name := range s.tests {
+			top, _, _ := strings.Cut(name, "/")
+			named = append(named, s.dir+" "+top)
+		}
 	}
 	for _, name := range named {
 		if !tests[name] {

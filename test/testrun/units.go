@@ -16,14 +16,20 @@ import (
 type unit struct {
 	// dir is the package's, relative to the tree.
 	dir string
-	// test is empty for the whole package.
-	test string
+	// test is empty for a package, which then runs without the tests in apart.
+	test  string
+	apart []string
 	// part counts from 1 to the test's entry in parts. It is 0 for a test that has none.
 	part int
 	// fuzz makes up inputs for the test.
 	fuzz       bool
 	needsHosts bool
 	race       bool
+	// isQuick means that make test runs all of it.
+	isQuick bool
+	// env and shows are those of a safeguard.
+	env   []string
+	shows string
 }
 
 // nameTest returns the name without the part, which is the key of this package's tables.
@@ -52,36 +58,30 @@ func (u unit) nameCampaign() string {
 	return u.dir
 }
 
-// filter is the user's choice of units. The zero value has all of them.
-type filter struct {
-	names   *regexp.Regexp
-	noHosts bool
-}
-
-func (f filter) has(u unit) bool {
-	return (f.names == nil || f.names.MatchString(u.String())) && (!f.noHosts || !u.needsHosts)
-}
-
-// listUnits returns the chosen ones. The long ones come first, so that none of them runs alone at the end.
-func (t tree) listUnits(ctx context.Context, chosen filter) ([]unit, error) {
+// listUnits returns all. The long ones come first, so that none of them runs alone at the end.
+func (t tree) listUnits(ctx context.Context) (units []unit, err error) {
 	packages, err := t.listPackages(ctx, "-tags=e2e")
-	if err != nil {
-		return nil, err
-	}
-	var units []unit
 	for _, p := range packages {
 		units = append(units, p.listUnits()...)
 	}
-	units = slices.DeleteFunc(units, func(u unit) bool { return !chosen.has(u) })
-	if len(units) == 0 {
-		return nil, fmt.Errorf("no unit's name matches %s; go run ./test/testrun list prints them", chosen.names)
-	}
 	slices.SortStableFunc(units, func(a, b unit) int { return cmp.Compare(a.rank(), b.rank()) })
+	return units, err
+}
+
+func chooseUnits(units []unit, chosen *regexp.Regexp) ([]unit, error) {
+	units = slices.DeleteFunc(units, func(u unit) bool { return !chosen.MatchString(u.String()) })
+	if len(units) == 0 {
+		return nil, fmt.Errorf("no unit's name matches %s", chosen)
+	}
 	return units, nil
 }
 
-func (t tree) printUnits(ctx context.Context, chosen filter) error {
-	units, err := t.listUnits(ctx, chosen)
+func (t tree) printUnits(ctx context.Context, chosen *regexp.Regexp) error {
+	units, err := t.listUnits(ctx)
+	if err != nil {
+		return err
+	}
+	units, err = chooseUnits(units, chosen)
 	for _, u := range units {
 		fmt.Fprintln(t.out, u)
 	}
@@ -103,26 +103,35 @@ func (u unit) rank() int {
 	return 3
 }
 
+// listUnits gives each test of a cluster a unit, and the rest of the package another.
 func (p testPackage) listUnits() (units []unit) {
-	// The tests below e2e start programs that are built without the race detector.
-	isE2E := strings.HasPrefix(p.dir, "test/") && !strings.HasPrefix(p.dir, "test/testkit")
-	byTest, race := isE2E || p.dir == "cmd/novatui", !isE2E && p.isConcurrent || slices.Contains(coreRace, p.dir)
-	if !byTest {
-		units = append(units, unit{dir: p.dir, race: race})
-	}
+	// The tests of clusters start programs that are built without the race detector.
+	isCluster := isClusterPackage(p.dir)
+	rest := unit{dir: p.dir, race: !isCluster && p.isConcurrent || slices.Contains(coreRace, p.dir), isQuick: !p.hasTiers}
 	for _, test := range p.tests {
 		u := unit{dir: p.dir, test: test.name, needsHosts: test.needsHosts}
-		u.race = race && !slices.Contains(withoutRace, u.nameTest())
 		if strings.HasPrefix(test.name, "Fuzz") {
 			units = append(units, unit{dir: p.dir, test: test.name, fuzz: true})
 		}
-		if count := parts[u.nameTest()]; byTest {
-			for u.part = min(count, 1); u.part <= count; u.part++ {
-				units = append(units, u)
-			}
+		isWithoutRace := slices.Contains(withoutRace, u.nameTest())
+		if !isCluster && !isWithoutRace && (p.dir != "cmd/novatui" || !test.isSlow) {
+			continue
+		}
+		u.race, rest.apart = rest.race && !isWithoutRace, append(rest.apart, test.name)
+		count := parts[u.nameTest()]
+		for u.part = min(count, 1); u.part <= count; u.part++ {
+			units = append(units, u)
 		}
 	}
+	if len(rest.apart) < len(p.tests) {
+		units = append(units, rest)
+	}
 	return units
+}
+
+// isClusterPackage is true below test, except for the tools of the tests.
+func isClusterPackage(dir string) bool {
+	return strings.HasPrefix(dir, "test/") && dir != "test/testrun" && !strings.HasPrefix(dir, "test/testkit")
 }
 
 // purpose is what a unit is run for.
@@ -140,13 +149,11 @@ type scope struct {
 	purpose purpose
 	// sample is the seed by which long tests choose among their cases. Without one they run all.
 	sample string
-	// freshSeed is where the searches of a release check begin.
-	freshSeed uint64
 }
 
 // prepareCall gives a test one lab or cluster at a time, so that the lanes limit the load.
 func (u unit) prepareCall(s scope) call {
-	c := call{name: u.String(), dirs: []string{u.dir}, race: u.race, lanes: 1}
+	c := call{name: u.String(), dirs: []string{u.dir}, race: u.race, skip: u.apart, lanes: 1}
 	if u.test != "" {
 		c.tests = []string{u.test}
 	}
@@ -162,18 +169,17 @@ func (u unit) prepareCall(s scope) call {
 	}
 	c.flags = []string{"-tags=e2e", "-count=1", "-timeout=" + timeouts[s.purpose], fmt.Sprint("-parallel=", parallel)}
 	c.env = append(c.env, labtest.TierVariable+"="+tier.String())
-	if s.sample != "" {
+	c.env = append(c.env, u.env...)
+	if s.sample != "" && !strings.Contains(u.test, "/") { // The sample may lack that subtest.
 		c.env = append(c.env, labtest.SampleVariable+"="+s.sample)
 	}
 	if u.part > 0 {
 		c.env = append(c.env, labtest.PartVariable+"="+u.formatPart())
 	}
-	if search, found := searches[u.nameTest()]; found {
-		c.defaults = search.listVariables(s)
-	}
+	c.defaults = searches[u.nameTest()].listVariables(s.purpose)
 	if u.fuzz {
 		// By default, Go may spend a minute on shrinking each input that reaches new code.
-		c.flags = append(c.flags, "-fuzz="+quoteTests(u.test), "-fuzztime="+fuzzTimes[s.purpose], "-fuzzminimizetime=10x")
+		c.flags = append(c.flags, "-fuzz="+quoteTests(u.test), "-fuzztime="+fuzzTime, "-fuzzminimizetime=10x")
 	}
 	return c
 }

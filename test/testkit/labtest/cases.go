@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 )
 
 // These variables make a long test run less. Without them it runs everything that its tier has.
@@ -17,8 +16,6 @@ const (
 	SampleVariable = "NOVATUI_TEST_SAMPLE"
 	// PartVariable, such as 2/5, asks for one part of a top-level test's cases, or of their sample.
 	PartVariable = "NOVATUI_TEST_PART"
-	// TimeVariable, such as 10m, says for how long a random search begins new seeds.
-	TimeVariable = "NOVATUI_TEST_TIME"
 )
 
 // Case is one of the combinations that a test tries. It does not depend on the others.
@@ -95,26 +92,3 @@ func shuffleIndexes(n int, seed string) []int {
 	slices.SortFunc(order, func(a, b int) int { return bytes.Compare(hashes[a][:], hashes[b][:]) })
 	return order
 }
-
-// Budget is the time in which a random search may begin seeds. The zero value has no limit.
-type Budget struct{ end time.Time }
-
-// StartBudget starts the time that TimeVariable gives.
-func StartBudget(t testing.TB) Budget {
-	t.Helper()
-	text := os.Getenv(TimeVariable)
-	if text == "" {
-		return Budget{}
-	}
-	limit, err := time.ParseDuration(text)
-	if err != nil || limit <= 0 {
-		t.Fatalf("%s=%s: want a time such as 10m", TimeVariable, text)
-	}
-	return Budget{end: time.Now().Add(limit)}
-}
-
-// IsLimited reports whether the time, and not the number of seeds, may end the search.
-func (b Budget) IsLimited() bool { return !b.end.IsZero() }
-
-// IsSpent reports whether the search has to stop.
-func (b Budget) IsSpent() bool { return b.IsLimited() && time.Now().After(b.end) }

@@ -5,8 +5,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/novatui/novatui/test/testkit/labtest"
 )
@@ -83,19 +81,4 @@ func TestSamplesAreSmallAndReachEveryCase(t *testing.T) {
 	if len(reached) != len(cases) {
 		t.Errorf("50 samples have %d cases, want all %d", len(reached), len(cases))
 	}
-}
-
-func TestBudgetEndsOnlyIfItIsSet(t *testing.T) {
-	t.Setenv(labtest.TimeVariable, "")
-	unlimited := labtest.StartBudget(t)
-	t.Setenv(labtest.TimeVariable, "2m")
-	synctest.Test(t, func(t *testing.T) {
-		limited := labtest.StartBudget(t)
-		for _, want := range []bool{false, true} {
-			<-time.After(61 * time.Second)
-			if limited.IsSpent() != want || unlimited.IsSpent() {
-				t.Errorf("got %t with a limit and %t without, want %t and false", limited.IsSpent(), unlimited.IsSpent(), want)
-			}
-		}
-	})
 }

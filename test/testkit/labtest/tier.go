@@ -32,17 +32,13 @@ func (t Tier) String() string { return tierNames[t] }
 // ReadTier returns the tier that the environment asks for. It panics on a misspelled one, which would otherwise pass
 // with fewer tests.
 //
-// It must be called while a test runs: only then does go test's cache notice that the result depends on the variables.
+// It must be called while a test runs: only then does go test's cache notice that the result depends on the variable.
 func ReadTier() Tier {
 	switch name := os.Getenv(TierVariable); {
 	case slices.Contains(tierNames, name):
 		return Tier(slices.Index(tierNames, name))
 	case name != "":
 		panic(fmt.Sprintf("%s=%s: want one of %q", TierVariable, name, tierNames))
-	case os.Getenv("NOVATUI_TEST_FULL") != "", os.Getenv("NOVATUI_E2E_FULL") != "":
-		return TierFull
-	case os.Getenv("NOVATUI_TEST_MORE") != "":
-		return TierCI
 	}
 	return TierQuick
 }
