@@ -8,7 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis/explain"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
+	"github.com/novatui/novatui/etcdops/logs/logplatform"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 	"github.com/novatui/novatui/remote"
 )
@@ -186,7 +186,7 @@ func formatSpeakers(x explain.Answer, pr *msg.Printer) string {
 	if len(names) > 0 {
 		text = Wrap(pr.T("explain.speakers", "list", names), "", Width) + "\n"
 	}
-	if x.Platform != string(kuberules.Unknown) {
+	if x.Platform != string(logplatform.Unknown) {
 		text += pr.T("explain.platform", "name", x.Platform) + "\n"
 	}
 	return text

@@ -27,7 +27,7 @@ import (
 	"github.com/novatui/novatui/app/starvault/ldaplogin"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
+	"github.com/novatui/novatui/etcdops/logs/logplatform"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
@@ -127,7 +127,7 @@ func TestGoldenJSONValues(t *testing.T) {
 	for id := range logrules.Known().Causes {
 		add("diagnose,explain .causes[].id", id)
 	}
-	for _, rule := range kuberules.Known().List {
+	for _, rule := range logrules.For(logrules.Kubernetes).List {
 		id, _, _ := strings.Cut(rule.ID, "/")
 		add("diagnose,explain .causes[].id", id)
 	}
@@ -161,7 +161,7 @@ var convertedFields = map[string]reflect.Type{
 	"diagnose .snapshots[].kind":             reflect.TypeFor[etcddb.Kind](),
 	"diagnose,explain .causes[].confidence":  reflect.TypeFor[etcdops.Confidence](),
 	"diagnose,runs .runs[].outcome":          reflect.TypeFor[engine.Outcome](),
-	"explain .platform":                      reflect.TypeFor[kuberules.Platform](),
+	"explain .platform":                      reflect.TypeFor[logplatform.Platform](),
 }
 
 func TestEveryDocumentedSchemaIsPinned(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logread"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
@@ -221,7 +221,7 @@ func readServerLog(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum,
 	lines := listCurrentLines(n)
 	checkEmptyDatastore(causes, f, quorum, c, lines)
 	for _, match := range logread.Recognize(logsource.Speaker(layout.Program), lines) {
-		evidence := etcdops.Evidence{Source: "log", Node: n.Node, Text: match.Evidence[0].Text}
+		evidence := etcdops.Evidence{Source: "log", Node: n.Node, Text: strings.TrimSpace(match.Evidence[0].Line.Text)}
 		switch proven := provenByFacts[match.ID]; {
 		case causes.list.has(n.Node, proven):
 			causes.add(finding{cause: proven, node: n.Node, confidence: etcdops.Possible, evidence: evidence})
@@ -263,7 +263,7 @@ func listCurrentLines(n nodeops.NodeFacts) []string {
 }
 
 // describeStartFailure returns a rule's cause in the words of `novatui explain`, with the node's real paths.
-func describeStartFailure(n nodeops.NodeFacts, f kuberules.Finding, evidence etcdops.Evidence) etcdops.Cause {
+func describeStartFailure(n nodeops.NodeFacts, f logrules.Finding, evidence etcdops.Evidence) etcdops.Cause {
 	d, id := n.Distro, "explain.kube."+strings.ReplaceAll(f.ID, "/", ".")
 	config := d.ConfigFile
 	if option, set := d.Find("server"); set && f.ID == "join-server-down" {

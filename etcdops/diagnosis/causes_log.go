@@ -4,7 +4,6 @@ import (
 	"net"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
@@ -96,7 +95,7 @@ func believe(causes *causeBuilder, view clusterView, r reading, match logrules.F
 		e := finding{
 			cause: match.Rule.Cause, node: findSubject(view, r.c, match.Rule, h.Line.Line), confidence: sure, variant: match.Variant, repaired: match.Repaired,
 			detail:   match.Detail,
-			evidence: etcdops.Evidence{Source: "log", Node: reporter, Line: r.run.lines[h.Last].N, Text: h.Line.Text},
+			evidence: etcdops.Evidence{Source: "log", Node: reporter, Line: r.run.lines[h.Last.Line].N, Text: h.Line.Text},
 		}
 		if e.node == "" {
 			continue
@@ -107,40 +106,35 @@ func believe(causes *causeBuilder, view clusterView, r reading, match logrules.F
 		if e, holds := weighLine(view, e, h.Line.Line); holds {
 			causes.add(e)
 			if h.Line.Origin != etcdlog.Systemd { // What systemd says of an exit does not explain etcd's last words.
-				lastUsed = max(lastUsed, h.Last)
+				lastUsed = max(lastUsed, h.Last.Line)
 			}
 		}
 	}
 	return lastUsed
 }
 
-// distinct is a line of a run that no other line of it repeats, with the
-// places of its first and last appearance in the run.
-type distinct struct {
-	line        *logrules.Line
-	first, last int
-}
-
 // distinctLines folds a run's lines that say the same: a crash loop's journal
 // is mostly repetition, and rules need to see each thing once.
-func distinctLines(r *run) []distinct {
+func distinctLines(r *run) []*logrules.Line {
 	type key struct {
 		origin              etcdlog.Origin
 		level, caller, m, e string
 		peer                string
 	}
 	seen := make(map[key]int, len(r.lines))
-	list := make([]distinct, 0, len(r.lines))
+	list := make([]*logrules.Line, 0, len(r.lines))
 	for i, l := range r.lines {
 		// Lines about different peers have different subjects.
 		host, _, _ := net.SplitHostPort(l.Field("remote-addr"))
 		k := key{l.Origin, l.Level, l.Caller, l.Msg, l.Err, l.PeerID() + host}
 		if at, ok := seen[k]; ok {
-			list[at].last = i
+			list[at].Last.Line = i
 			continue
 		}
 		seen[k] = len(list)
-		list = append(list, distinct{line: logrules.NewLine(l, false), first: i, last: i})
+		line := logrules.NewLine(l, false)
+		line.First.Line, line.Last.Line = i, i
+		list = append(list, line)
 	}
 	return list
 }
@@ -152,26 +146,18 @@ type reading struct {
 	earlier bool // than the decisive run: its evidence is a suspicion
 }
 
-// index is that of the rules.
-var index = sync.OnceValue(func() *logrules.Index { return logrules.NewIndex(logrules.Known()) })
-
 // findings are the rules that hold over the run. loaded says that a later run read the
 // member's data.
 func (r reading) findings(loaded bool) []logrules.Finding {
 	badEnd := endedBadly(r.c.facts.Service)
-	said := index().NewRun(logrules.KeepEach, func(rule *logrules.Rule) bool {
+	said := logrules.For(logrules.Etcd).NewMatcher(logrules.KeepEach, func(rule *logrules.Rule) bool {
 		return !rule.Pasted && (!loaded || rule.Stays) && (!r.c.healthy || rule.Healthy) && (!rule.Last || badEnd)
 	})
-	var text []byte
-	for _, d := range distinctLines(r.run) {
-		var literals logrules.Literals
-		text = append(append(append(text[:0], d.line.LowerMsg...), '\n'), d.line.LowerErr...)
-		if index().Scan(text, &literals) {
-			if e := r.run.Entries[d.last]; e.IsOver() && !e.HasFaded { // Whether the rest lasts, the facts tell.
-				d.line.Attests = func(string) bool { return false }
-			}
-			said.Add(d.line, d.first, d.last, &literals)
+	for _, l := range distinctLines(r.run) {
+		if e := r.run.Entries[l.Last.Line]; e.IsOver() && !e.HasFaded { // Whether the rest lasts, the facts tell.
+			l.Attests = logrules.AttestsNothing
 		}
+		said.Add(l)
 	}
 	version, _ := nodeops.ParseVersion(r.c.facts.Versions.Etcd)
 	return said.Findings(logrules.Facts{Served: r.run.served, Is: r.is, IsOver: r.isOver, Version: version})

@@ -22,6 +22,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
@@ -48,7 +49,7 @@ func Diagnose(f etcdops.Facts) etcdops.Verdict {
 // while the logins wait for the network.
 func Preload() {
 	msg.New(msg.Languages[0])
-	index()
+	logrules.For(logrules.Etcd).NewMatcher(logrules.KeepEach, nil)
 }
 
 // writeVerdict puts the results of the phases together, and then applies what may still overrule them, in this order.

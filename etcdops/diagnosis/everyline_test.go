@@ -82,7 +82,7 @@ func firstWords(s string) string {
 // alternative of each rule that diagnose has, with what must be said besides.
 func ownLines() []string {
 	var all []string
-	for _, r := range logrules.Known().List {
+	for _, r := range logrules.For(logrules.Etcd).List {
 		if r.Pasted {
 			continue
 		}
@@ -99,8 +99,8 @@ func ownLines() []string {
 	return all
 }
 
-// linesFor are records that a matcher matches, one for each alternative of what it needs.
-func linesFor(m logrules.Matcher) []string {
+// linesFor are records that a pattern matches, one for each alternative of what it needs.
+func linesFor(m logrules.Pattern) []string {
 	first := func(a []string) string { return strings.Join(a[:min(len(a), 1)], "") }
 	var all []string
 	for _, said := range m.Needs() {

@@ -13,7 +13,6 @@ import (
 	"github.com/novatui/novatui/assets"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/logtest"
@@ -183,7 +182,7 @@ func listVariants(t *testing.T) map[string][]string {
 			variants[id] = append(variants[id], variant)
 		}
 	}
-	for _, r := range logrules.Known().List {
+	for _, r := range logrules.For(logrules.Etcd).List {
 		variants[r.Cause] = append(variants[r.Cause], r.Variant)
 	}
 	files, err := fs.Glob(assets.Locales, "locales/en/*.yaml")
@@ -251,7 +250,7 @@ func rewordEachWay(view clusterView, causes causeList) []etcdops.Verdict {
 func TestEveryStartFailureHasWords(t *testing.T) {
 	n := newPlatformCluster(nodeops.PlatformK3s, 1).Nodes[0]
 	for _, id := range startFailures {
-		c := describeStartFailure(n, kuberules.Finding{Rule: &kuberules.Rule{ID: id}}, etcdops.Evidence{})
+		c := describeStartFailure(n, logrules.Finding{Rule: &logrules.Rule{ID: id}}, etcdops.Evidence{})
 		checkPrintable(t, slices.Concat([]msg.Msg{c.Title, c.Why}, c.Do, c.DoNot)...)
 	}
 }

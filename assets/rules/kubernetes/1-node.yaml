@@ -1,16 +1,17 @@
-# The container runtime, the kubelet and static pod manifests. kuberules.Rule documents the keys.
+# The container runtime, the kubelet and static pod manifests.
 # The texts of rule CAUSE/VARIANT are explain.kube.CAUSE.VARIANT.* in locales/*/explain-kube.yaml.
 
 - id: runtime-down/plugin
   confidence: certain
-  match: ["failed to load plugin & io.containerd.grpc.v1.cri | io.containerd.cri.v1"]
+  match:
+    - {line: failed to load plugin, and: [[io.containerd.grpc.v1.cri, io.containerd.cri.v1]]}
   overrules: [kubelet-down, stopped-by-supervisor, version-mismatch, bad-config, preflight-failed]
   from: containerd services/server/server.go, which logs the error and serves without the plugin
 
 - id: runtime-down/cri
   confidence: certain
   match:
-    - unknown service runtime.v1.RuntimeService | unknown service runtime.v1alpha2.RuntimeService | CRI v1 runtime API is not implemented
+    - {line: [unknown service runtime.v1.RuntimeService, unknown service runtime.v1alpha2.RuntimeService, CRI v1 runtime API is not implemented]}
   overrules: &misread-kubelet [kubelet-down, stopped-by-supervisor, version-mismatch, bad-config, preflight-failed]
   commands:
     kubeadm:
@@ -20,9 +21,11 @@
 - id: runtime-down
   confidence: certain
   match:
-    - containerd.sock | crio.sock | cri-dockerd.sock & no such file or directory | connection refused & !dockershim | container factory | /run/k3s/ | level=warn | WARN[ | ERRO[
-    - container runtime is not running | Cannot connect to the Docker daemon
-    - "@containerd & Active: inactive | Active: failed | Failed to start containerd | failed to load TOML"
+    - line: [containerd.sock, crio.sock, cri-dockerd.sock]
+      and: [[no such file or directory, connection refused]]
+      not: [dockershim, container factory, /run/k3s/, level=warn, "WARN[", "ERRO["]
+    - {line: [container runtime is not running, Cannot connect to the Docker daemon]}
+    - {program: containerd, line: ["Active: inactive", "Active: failed", Failed to start containerd, failed to load TOML]}
   overrules: *misread-kubelet
   commands:
     kubeadm:
@@ -31,9 +34,12 @@
   from: k8s.io/cri-client remote_runtime.go; kubeadm's preflight check CRI
 - id: runtime-down/database
   confidence: certain
-  match: ["panic: | fatal error: | invalid database & page | fault | freelist | database"]
-  with: [containerd/metadata | containerd/v2/core/metadata | io.containerd.metadata.v1.bolt]
-  unless: [go.etcd.io/etcd/ | github.com/k3s-io/etcd/]
+  match:
+    - {line: ["panic:", "fatal error:", invalid database], and: [[page, fault, freelist, database]]}
+  with:
+    - {line: [containerd/metadata, containerd/v2/core/metadata, io.containerd.metadata.v1.bolt]}
+  unless:
+    - {line: [go.etcd.io/etcd/, github.com/k3s-io/etcd/]}
   overrules: [db-corrupt, kubelet-down]
   commands:
     kubeadm: [ls -l /var/lib/containerd/io.containerd.metadata.v1.bolt/meta.db]
@@ -42,7 +48,7 @@
 - id: swap-on
   confidence: certain
   match:
-    - running with swap on is not supported & !WARNING
+    - {line: running with swap on is not supported, not: WARNING}
   overrules: *misread-kubelet
   commands:
     any:
@@ -53,8 +59,8 @@
 - id: cgroup-driver-mismatch/refused
   confidence: certain
   match:
-    - cgroup driver & is different from
-    - expected cgroupsPath to be of format
+    - {line: cgroup driver, and: [[is different from]]}
+    - {line: expected cgroupsPath to be of format}
   overrules: *misread-kubelet
   commands:
     kubeadm:
@@ -63,8 +69,10 @@
   from: kubernetes pkg/kubelet/dockershim; runc libcontainer/specconv
 - id: kubelet-cert-expired/csr
   confidence: certain
-  match: ["@kubectl | unknown & Pending & node-bootstrapper"]
-  with: ["certificate has expired"]
+  match:
+    - {program: [kubectl, unknown], line: Pending, and: [[node-bootstrapper]]}
+  with:
+    - {line: certificate has expired}
   overrules: &misread-csr [kube-cert-expired, cert-expired, cert-bad, kubeconfig-wrong]
   on: client
   commands: &approve
@@ -72,8 +80,10 @@
   from: OpenShift's documentation, Recovering from expired control plane certificates; okd issue 285
 - id: kubelet-cert-expired/csr
   confidence: likely
-  match: ["@kubectl | unknown & Pending & node-bootstrapper"]
-  with: ["NotReady | system:anonymous"]
+  match:
+    - {program: [kubectl, unknown], line: Pending, and: [[node-bootstrapper]]}
+  with:
+    - {line: [NotReady, "system:anonymous"]}
   overrules: *misread-csr
   on: client
   commands: *approve
@@ -81,8 +91,8 @@
 - id: kubelet-cert-expired
   confidence: certain
   match:
-    - existing bootstrap client certificate & is expired
-    - currently active client certificate has expired
+    - {line: existing bootstrap client certificate, and: [[is expired]]}
+    - {line: currently active client certificate has expired}
   overrules: [kubelet-down, stopped-by-supervisor, cert-expired, cert-bad]
   commands:
     kubeadm: &new-kubelet-conf
@@ -94,7 +104,7 @@
 - id: kubelet-down/kubeconfig
   confidence: likely
   match:
-    - unable to load bootstrap kubeconfig
+    - {line: unable to load bootstrap kubeconfig}
   overrules: *misread-kubelet
   commands:
     kubeadm:
@@ -104,7 +114,7 @@
 - id: kubelet-down/config
   confidence: certain
   match:
-    - failed to load kubelet config file | failed to validate kubelet configuration & !using cgroup v1
+    - {line: [failed to load kubelet config file, failed to validate kubelet configuration], not: using cgroup v1}
   overrules: *misread-kubelet
   commands:
     kubeadm: [ls -l /var/lib/kubelet/config.yaml /etc/kubernetes/kubelet.conf]
@@ -112,8 +122,8 @@
 - id: unknown-flag/kubelet
   confidence: certain
   match:
-    - "@kubelet & unknown flag: | unrecognized feature gate"
-    - failed to parse kubelet flag
+    - {program: kubelet, line: ["unknown flag:", unrecognized feature gate]}
+    - {line: failed to parse kubelet flag}
   values: ['unknown flag: --(?P<flag>[\w-]+)', 'feature gate: (?P<flag>\w+)']
   overrules: *misread-kubelet
   commands:
@@ -124,7 +134,7 @@
   general: true
   confidence: likely
   match:
-    - failed to run Kubelet | Failed to start ContainerManager
+    - {line: [failed to run Kubelet, Failed to start ContainerManager]}
   overrules: [stopped-by-supervisor]
   commands:
     any: ["journalctl -u {unit} -n 50 --no-pager"]
@@ -132,8 +142,9 @@
 - id: kubelet-down
   confidence: likely
   match:
-    - "@kubelet & Active: inactive"
-  over: ["@kubelet & Active: active"]
+    - {program: kubelet, line: "Active: inactive"}
+  over:
+    - {program: kubelet, line: "Active: active"}
   overrules: [stopped-by-supervisor]
   commands:
     kubeadm: [systemctl enable --now kubelet]
@@ -141,7 +152,7 @@
 - id: manifest-invalid
   confidence: certain
   match:
-    - couldn't parse as pod | not process manifest file | can't process manifest file & !.swp | no such file
+    - {line: ["couldn't parse as pod", not process manifest file, "can't process manifest file"], not: [".swp", no such file]}
   values: ['(?P<file>/[\w./-]*manifests/[\w.-]*\w)']
   overrules: [bad-config, stopped-by-supervisor]
   commands:
@@ -149,7 +160,8 @@
   from: kubernetes pkg/kubelet/config/file.go
 - id: manifest-invalid/command
   confidence: likely
-  match: ["executable file not found in & exec: & kube-api | kube-con | kube-sch | etcd & !kubectl | etcdctl | etcdutl | exec failed"]
+  match:
+    - {line: executable file not found in, and: [["exec:"], [kube-api, kube-con, kube-sch, etcd]], not: [kubectl, etcdctl, etcdutl, exec failed]}
   values: ['exec: \\*"(?P<name>[^"\\]+)']
   overrules: [bad-config]
   commands:
@@ -158,10 +170,16 @@
 - id: manifest-duplicate
   confidence: likely
   match:
-    - due to duplicate pod name
-    - "@unknown & etcd.yaml | kube-apiserver.yaml | kube-controller-manager.yaml | kube-scheduler.yaml & .yaml.bak | .yaml.back | .yaml.bk | .yaml.orig | .yaml.old | .yaml.save | .yaml.copy | .yaml.1 | .yaml.2 | .yaml- | .yaml_ | .yaml~ & !/root/ | /tmp/ | /home/"
-    - "@unknown & etcd-backup.yaml | etcd-bak.yaml | etcd-old.yaml | etcd.bak | etcd_backup.yaml | etcd-copy.yaml | kube-apiserver-backup.yaml | kube-apiserver.bak & !/root/ | /tmp/ | /home/ | /var/"
-  with: ["@shell | unknown | kubelet & manifests | duplicate pod name"]
+    - {line: due to duplicate pod name}
+    - program: unknown
+      line: [etcd.yaml, kube-apiserver.yaml, kube-controller-manager.yaml, kube-scheduler.yaml]
+      and: [[".yaml.bak", ".yaml.back", ".yaml.bk", ".yaml.orig", ".yaml.old", ".yaml.save", ".yaml.copy", ".yaml.1", ".yaml.2", ".yaml-", ".yaml_", ".yaml~"]]
+      not: [/root/, /tmp/, /home/]
+    - program: unknown
+      line: [etcd-backup.yaml, etcd-bak.yaml, etcd-old.yaml, etcd.bak, etcd_backup.yaml, etcd-copy.yaml, kube-apiserver-backup.yaml, kube-apiserver.bak]
+      not: [/root/, /tmp/, /home/, /var/]
+  with:
+    - {program: [shell, unknown, kubelet], line: [manifests, duplicate pod name]}
   values: ['(?:^|[\s/])(?P<file>(?:etcd|kube-[a-z-]+)(?:\.yaml[\w.-]*\w|[-_](?:backup|bak|old|copy)\.yaml|\.bak))(?:[\s:]|$)']
   overrules: [stopped-by-supervisor, data-dir-not-mounted, data-empty]
   commands:
@@ -172,9 +190,12 @@
 - id: cgroup-driver-mismatch
   confidence: likely
   match:
-    - Pod sandbox changed, it will be killed & (x
-  with: [back-off restarting | crashloopbackoff | stopping container & etcd | kube-apiserver | kube-scheduler | kube-controller-manager | kube-proxy]
-  unless: &other-killers [failed liveness probe | failed startup probe | oomkilled | failed to setup network for sandbox]
+    - {line: "Pod sandbox changed, it will be killed", and: [["(x"]]}
+  with:
+    - line: [back-off restarting, crashloopbackoff, stopping container]
+      and: [[etcd, kube-apiserver, kube-scheduler, kube-controller-manager, kube-proxy]]
+  unless: &other-killers
+    - {line: [failed liveness probe, failed startup probe, oomkilled, failed to setup network for sandbox]}
   overrules: &misread-sandbox [stopped-by-supervisor, peer-down]
   commands: &systemd-cgroup
     kubeadm:
@@ -186,15 +207,18 @@
 - id: cgroup-driver-mismatch
   confidence: likely
   match:
-    - Pod sandbox changed, it will be killed | Sandbox for pod has no IP | No ready sandbox for pod can be found | SystemdCgroup = false
-  with: ["@etcd & received signal | terminated signal"]
+    - {line: ["Pod sandbox changed, it will be killed", Sandbox for pod has no IP, No ready sandbox for pod can be found, SystemdCgroup = false]}
+  with:
+    - {program: etcd, line: [received signal, terminated signal]}
   unless: *other-killers
   overrules: *misread-sandbox
   commands: *systemd-cgroup
   from: kubernetes pkg/kubelet/kuberuntime; kubernetes issue 117293
 - id: runtime-down/cgroups
   confidence: certain
-  match: ["failed to find memory cgroup | failed to find cpuset cgroup | not run on a host using cgroup v1 | Following Cgroup subsystem not mounted & !level=warn | WARN["]
+  match:
+    - line: [failed to find memory cgroup, failed to find cpuset cgroup, not run on a host using cgroup v1, Following Cgroup subsystem not mounted]
+      not: [level=warn, "WARN["]
   overrules: *misread-kubelet
   commands:
     any: [stat -fc %T /sys/fs/cgroup, cat /proc/cmdline /proc/cgroups]
@@ -202,13 +226,14 @@
 - id: disk-full/node
   confidence: likely
   match:
-    - "@kubelet | containerd | kube-apiserver | kubeadm & no space left on device & !inotify | cgroup"
+    - {program: [kubelet, containerd, kube-apiserver, kubeadm], line: no space left on device, not: [inotify, cgroup]}
   commands:
     any: ["df -h {data} /var/lib/kubelet /var/log", "du -xh --max-depth=2 /var | sort -h | tail"]
   from: ENOSPC
 - id: fd-limit/inotify
   confidence: likely
-  match: ["inotify_init | inotify_add_watch | fsnotify watcher & too many open files | no space left on device"]
+  match:
+    - {line: [inotify_init, inotify_add_watch, fsnotify watcher], and: [[too many open files, no space left on device]]}
   overrules: [disk-full, kubelet-down]
   commands:
     any: [sysctl fs.inotify.max_user_instances fs.inotify.max_user_watches]
@@ -216,7 +241,8 @@
 - id: image-missing
   confidence: likely
   match:
-    - failed to get sandbox image | failed to pull image | ErrImagePull | ImagePullBackOff & /pause | /etcd | /kube-apiserver | hardened-etcd | mirrored-pause
+    - line: [failed to get sandbox image, failed to pull image, ErrImagePull, ImagePullBackOff]
+      and: [[/pause, /etcd, /kube-apiserver, hardened-etcd, mirrored-pause]]
   values: ['image "(?P<image>[^"]+)"']
   overrules: [dns, preflight-failed]
   commands:

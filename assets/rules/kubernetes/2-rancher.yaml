@@ -3,8 +3,10 @@
 - id: initial-cluster-mismatch/address-alone
   confidence: certain
   rancher: true
-  match: &not-a-member ["a member of the etcd cluster. Found"]
-  over: &datastore-ok [data store connection OK | Connection to etcd is ready | is up and running]
+  match: &not-a-member
+    - {line: a member of the etcd cluster. Found}
+  over: &datastore-ok
+    - {line: [data store connection OK, Connection to etcd is ready, is up and running]}
   needs: [old, only]
   overrules: &misread-address [listen-addr-absent, network-partition, cert-bad]
   commands:
@@ -32,8 +34,8 @@
   confidence: certain
   rancher: true
   match:
-    - encrypted with different token | encrypted with a different token
-    - token does not exist, please pass --token
+    - {line: [encrypted with different token, encrypted with a different token]}
+    - {line: "token does not exist, please pass --token"}
   over: *datastore-ok
   overrules: &misread-start [stopped-by-supervisor, cert-bad]
   commands:
@@ -43,8 +45,10 @@
   confidence: certain
   rancher: true
   match:
-    - token CA hash does not match | failed to normalize token | failed to normalize server token
-    - "@k3s | rke2 & server-bootstrap | failed to validate token | failed to retrieve configuration from server & 401 Unauthorized | not authorized"
+    - {line: [token CA hash does not match, failed to normalize token, failed to normalize server token]}
+    - program: [k3s, rke2]
+      line: [server-bootstrap, failed to validate token, failed to retrieve configuration from server]
+      and: [["401 Unauthorized", not authorized]]
   over: *datastore-ok
   overrules: *misread-start
   commands:
@@ -53,7 +57,8 @@
 - id: bad-config/newer-files
   confidence: certain
   rancher: true
-  match: [newer than datastore and could cause]
+  match:
+    - {line: newer than datastore and could cause}
   over: *datastore-ok
   values: ['(?P<file>/\S+?),? (?:/.* )?newer than datastore']
   overrules: *misread-start
@@ -63,8 +68,10 @@
 - id: bad-config/reset-with-server
   confidence: certain
   rancher: true
-  match: [cannot perform cluster-reset while server URL is set]
-  over: [cluster membership has been reset]
+  match:
+    - {line: cannot perform cluster-reset while server URL is set}
+  over:
+    - {line: cluster membership has been reset}
   overrules: *misread-start
   commands:
     rancher: ["grep -rsnE '^\"?server\"?:' /etc/rancher/{program}"]
@@ -72,8 +79,10 @@
 - id: bad-config/reset-done
   confidence: certain
   rancher: true
-  match: [cluster-reset was successfully performed | cluster membership has been reset | cluster membership was previously reset]
-  over: [Starting etcd for existing cluster member | is up and running]
+  match:
+    - {line: [cluster-reset was successfully performed, cluster membership has been reset, cluster membership was previously reset]}
+  over:
+    - {line: [Starting etcd for existing cluster member, is up and running]}
   overrules: *misread-start
   commands:
     rancher: ["grep -rsn cluster-reset /etc/rancher/{program} /etc/systemd/system/{unit}.service*", "systemctl start {unit}"]
@@ -81,14 +90,16 @@
 - id: bad-config/differs
   confidence: certain
   rancher: true
-  match: [critical configuration value mismatch | critical configuration mismatched]
+  match:
+    - {line: [critical configuration value mismatch, critical configuration mismatched]}
   over: *datastore-ok
   overrules: *misread-start
   from: k3s pkg/cluster/bootstrap.go
 - id: bad-config/duplicate-name
   confidence: certain
   rancher: true
-  match: [duplicate node name found | due to duplicate node names]
+  match:
+    - {line: [duplicate node name found, due to duplicate node names]}
   over: *datastore-ok
   overrules: *misread-start
   on: healthy
@@ -98,7 +109,8 @@
 - id: bad-config/node-password
   confidence: certain
   rancher: true
-  match: [Node password rejected]
+  match:
+    - {line: Node password rejected}
   over: *datastore-ok
   overrules: *misread-start
   on: healthy
@@ -108,8 +120,10 @@
 - id: snapshot-file-bad/path
   confidence: certain
   rancher: true
-  match: [snapshot path does not exist | snapshot path must be a file]
-  over: [cluster membership has been reset]
+  match:
+    - {line: [snapshot path does not exist, snapshot path must be a file]}
+  over:
+    - {line: cluster membership has been reset}
   overrules: *misread-start
   commands:
     rancher: ["ls -lt {server}/db/snapshots/*"]
@@ -118,8 +132,10 @@
   confidence: likely
   rancher: true
   remedy: unsafe-to-act
-  match: [tombstone file has been detected]
-  with: [Starting etcd for new cluster]
+  match:
+    - {line: tombstone file has been detected}
+  with:
+    - {line: Starting etcd for new cluster}
   overrules: [removed-member]
   commands:
     rancher: ["{kubectl} get nodes", "grep -rsnE '^\"?server\"?:' /etc/rancher/{program}"]
@@ -128,7 +144,10 @@
   confidence: likely
   rancher: true
   match:
-    - "@k3s | rke2 & failed to get CA certs | failed to validate token & connection refused | no route to host | i/o timeout | timed out | deadline exceeded | Service Unavailable | Bad Gateway | : EOF | connection reset & !127.0.0.1"
+    - program: [k3s, rke2]
+      line: [failed to get CA certs, failed to validate token]
+      and: [[connection refused, no route to host, i/o timeout, timed out, deadline exceeded, Service Unavailable, Bad Gateway, ": EOF", connection reset]]
+      not: "127.0.0.1"
   over: *datastore-ok
   values: ['(?P<url>https://[\w.-]+:\d+)/']
   overrules: [network-partition]
@@ -138,7 +157,8 @@
 - id: no-embedded-etcd
   confidence: likely
   rancher: true
-  match: [etcd database not found in | etcd datastore disabled | etcd datastore is not started]
+  match:
+    - {line: [etcd database not found in, etcd datastore disabled, etcd datastore is not started]}
   overrules: [snapshot-failed]
   commands:
     rancher: ["ls -l {server}/db {data}", "grep -rsl -e datastore-endpoint -e DATASTORE_ENDPOINT -e data-dir /etc/rancher/{program} /etc/systemd/system/{unit}.service*"]
@@ -146,7 +166,8 @@
 - id: no-embedded-etcd/join
   confidence: likely
   rancher: true
-  match: ["server-bootstrap: 400 Bad Request | preparing server: etcd disabled"]
+  match:
+    - {line: ["server-bootstrap: 400 Bad Request", "preparing server: etcd disabled"]}
   over: *datastore-ok
   on: healthy
   commands:
@@ -155,7 +176,8 @@
 - id: no-embedded-etcd/sql
   confidence: likely
   rancher: true
-  match: [building kine | creating storage endpoint | database disk image is malformed]
+  match:
+    - {line: [building kine, creating storage endpoint, database disk image is malformed]}
   over: *datastore-ok
   overrules: [network-partition, dns, db-corrupt]
   commands:
@@ -165,8 +187,10 @@
   confidence: likely
   rancher: true
   match:
-    - initialize S3 client | test for existence of bucket | snapshot upload to S3 | upload snapshot to S3 | download snapshot from S3 & failed | unable | error
-  over: [S3 upload complete | S3 download complete]
+    - line: [initialize S3 client, test for existence of bucket, snapshot upload to S3, upload snapshot to S3, download snapshot from S3]
+      and: [[failed, unable, error]]
+  over:
+    - {line: [S3 upload complete, S3 download complete]}
   overrules: [dns, cert-bad, permission]
   commands:
     rancher: ["grep -rshE 'etcd-s3-(endpoint|bucket|region|folder)' /etc/rancher/{program}", "ls -lt {server}/db/snapshots"]
@@ -175,15 +199,16 @@
   confidence: likely
   rancher: true
   match:
-    - could not rename & /db/snapshots/ & no such file
-    - snapshot save already in progress
+    - {line: could not rename, and: [[/db/snapshots/], [no such file]]}
+    - {line: snapshot save already in progress}
   commands:
     rancher: ["{program} etcd-snapshot save"]
   from: k3s issue 10371
 - id: cert-bad/empty
   confidence: likely
   rancher: true
-  match: ["@k3s | rke2 & does not contain any valid RSA or ECDSA | does not contain a valid RSA or ECDSA | failed to find any PEM data"]
+  match:
+    - {program: [k3s, rke2], line: [does not contain any valid RSA or ECDSA, does not contain a valid RSA or ECDSA, failed to find any PEM data]}
   over: *datastore-ok
   overrules: *misread-start
   commands:
@@ -192,14 +217,18 @@
 - id: known-bug/server
   confidence: likely
   rancher: true
-  match: ["@unknown | k3s | rke2 & panic: "]
-  with: ["@unknown | k3s | rke2 & /k3s/pkg/ | /rke2/pkg/"]
-  unless: [go.etcd.io/ | k3s-io/etcd/ | coreos/etcd/]
+  match:
+    - {program: [unknown, k3s, rke2], line: "panic: "}
+  with:
+    - {program: [unknown, k3s, rke2], line: [/k3s/pkg/, /rke2/pkg/]}
+  unless:
+    - {line: [go.etcd.io/, k3s-io/etcd/, coreos/etcd/]}
   commands:
     rancher: ["{program} --version"]
   from: rke2 issue 2287
 - id: unauthorized/agent
   confidence: likely
   rancher: true
-  match: [watch for tunnel endpoints & Unauthorized | provide credentials]
+  match:
+    - {line: watch for tunnel endpoints, and: [[Unauthorized, provide credentials]]}
   from: k3s pkg/agent/tunnel; k3s issue 5163

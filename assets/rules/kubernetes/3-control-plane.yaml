@@ -3,7 +3,9 @@
 - id: clock-skew/certificate
   confidence: likely
   match:
-    - "@kubectl | kubelet | kube-apiserver | kubernetes | kube-controller-manager | kube-scheduler | k3s | rke2 & is not yet valid & is before"
+    - program: [kubectl, kubelet, kube-apiserver, kubernetes, kube-controller-manager, kube-scheduler, k3s, rke2]
+      line: is not yet valid
+      and: [[is before]]
   overrules: &misread-expiry [cert-expired, cert-bad, apiserver-etcd-endpoint]
   on: each
   commands:
@@ -12,13 +14,17 @@
 - id: kube-cert-expired/embedded
   confidence: certain
   rancher: true
-  match: ["[INFO] Waiting for server to become available & 127.0.0.1:6443 & certificate has expired & !is before"]
+  match:
+    - {line: "[INFO] Waiting for server to become available", and: [["127.0.0.1:6443"], [certificate has expired]], not: is before}
   overrules: *misread-expiry
   from: rancher/rancher pkg/k8scheck, and issues 26984, 29607 and 32210; k3s issue 3144
 - id: cert-expired/etcd-client
   confidence: certain
   match:
-    - "@kube-apiserver | kubeadm | k3s | rke2 & certificate has expired | expired certificate & :2379 | etcd-client | etcd-endpoints:// | addrConn.createTransport & !is before"
+    - program: [kube-apiserver, kubeadm, k3s, rke2]
+      line: [certificate has expired, expired certificate]
+      and: [[":2379", etcd-client, "etcd-endpoints://", addrConn.createTransport]]
+      not: is before
   overrules: [kube-cert-expired, cert-bad, apiserver-etcd-endpoint]
   on: each
   commands: &renew
@@ -37,16 +43,19 @@
 - id: kube-cert-expired
   confidence: certain
   match:
-    - "@kubectl | kubelet | kube-apiserver | kubernetes | kube-controller-manager | kube-scheduler | kubeadm | k3s | rke2 & certificate has expired | tls: expired certificate & !is before | webhook | pull | :2379 | etcd-client | etcd-endpoints:// | currently active client | metrics.k8s.io | oidc | Error from server: Get"
-    - "certificate has expired & :6443 | Unable to authenticate the request & !is before | Error from server: Get"
-    - "@kubeadm & <invalid> & .conf | apiserver"
+    - program: [kubectl, kubelet, kube-apiserver, kubernetes, kube-controller-manager, kube-scheduler, kubeadm, k3s, rke2]
+      line: [certificate has expired, "tls: expired certificate"]
+      not: [is before, webhook, pull, ":2379", etcd-client, "etcd-endpoints://", currently active client, metrics.k8s.io, oidc, "Error from server: Get"]
+    - {line: certificate has expired, and: [[":6443", Unable to authenticate the request]], not: [is before, "Error from server: Get"]}
+    - {program: kubeadm, line: "<invalid>", and: [[".conf", apiserver]]}
   overrules: *misread-expiry
   on: each
   commands: *renew
   from: Go crypto/x509; kubesphere issue 2958
 - id: kube-cert-expired/loopback
   confidence: likely
-  match: ["Error from server: Get & certificate has expired & :6443 & !is before"]
+  match:
+    - {line: "Error from server: Get", and: [[certificate has expired], [":6443"]], not: is before}
   overrules: *misread-expiry
   on: each
   commands:
@@ -55,7 +64,8 @@
   from: k8s.io/apiserver pkg/server/options/serving_with_loopback.go
 - id: kube-cert-expired
   confidence: likely
-  match: ["Error from server: Get & certificate has expired & :10250 & !is before"]
+  match:
+    - {line: "Error from server: Get", and: [[certificate has expired], [":10250"]], not: is before}
   overrules: *misread-expiry
   on: each
   commands: *renew
@@ -63,7 +73,7 @@
 - id: encryption-key-missing/kms
   confidence: certain
   match:
-    - unable to transform key | failed to decrypt | kms-provider & dial unix | kms-providers failed
+    - {line: [unable to transform key, failed to decrypt, kms-provider], and: [[dial unix, kms-providers failed]]}
   on: each
   overrules: &misread-key [object-corrupt, db-corrupt]
   commands:
@@ -72,8 +82,8 @@
 - id: encryption-key-missing
   confidence: certain
   match:
-    - unable to transform key | data from the storage is not transformable | identity transformer tried to read encrypted data | no matching key was found for the provided | no matching prefix found | invalid padding on input
-    - "illegal base64 data at input byte 3 & core.Secret"
+    - {line: [unable to transform key, data from the storage is not transformable, identity transformer tried to read encrypted data, no matching key was found for the provided, no matching prefix found, invalid padding on input]}
+    - {line: illegal base64 data at input byte 3, and: [[core.Secret]]}
   values: ['"(?P<key>/registry/[^"]+)"']
   overrules: *misread-key
   on: each
@@ -86,7 +96,9 @@
 - id: object-corrupt
   confidence: likely
   match:
-    - "@kubectl | kube-apiserver | kubernetes & proto: wrong wireType | proto: illegal wireType | illegal base64 data at input | object not decodable | illegal tag 0 & Error from server | failed to list | cacher | metav1.Status"
+    - program: [kubectl, kube-apiserver, kubernetes]
+      line: ["proto: wrong wireType", "proto: illegal wireType", illegal base64 data at input, object not decodable, illegal tag 0]
+      and: [[Error from server, failed to list, cacher, metav1.Status]]
   on: healthy
   commands:
     any: ["{etcdctl} endpoint hashkv --cluster -w table"]
@@ -94,9 +106,10 @@
 - id: unknown-flag
   confidence: certain
   match:
-    - "@kube-apiserver | kube-controller-manager | kube-scheduler | kubernetes | k3s | rke2 & unknown flag: | unrecognized feature gate"
-    - "@unknown & Error: unknown flag: --"
-  unless: ["@shell | unknown & etcdctl | etcdutl"]
+    - {program: [kube-apiserver, kube-controller-manager, kube-scheduler, kubernetes, k3s, rke2], line: ["unknown flag:", unrecognized feature gate]}
+    - {program: unknown, line: "Error: unknown flag: --"}
+  unless:
+    - {program: [shell, unknown], line: [etcdctl, etcdutl]}
   values: ['unknown flag: --(?P<flag>[\w-]+)', 'feature gate: (?P<flag>\w+)']
   overrules: &misread-flags [bad-config]
   commands:
@@ -106,9 +119,11 @@
 - id: apiserver-down/credentials
   confidence: certain
   match:
-    - unable to load server certificate | unable to load client CA | failed to load key pair while getting backends
-    - "@kube-apiserver | kubernetes & command failed | Error: & .crt: | .key: | .pem: | .pub: & no such file or directory | permission denied"
-    - "@kube-apiserver | kubernetes & private key does not match public key | failed to find any PEM data"
+    - {line: [unable to load server certificate, unable to load client CA, failed to load key pair while getting backends]}
+    - program: [kube-apiserver, kubernetes]
+      line: [command failed, "Error:"]
+      and: [[".crt:", ".key:", ".pem:", ".pub:"], [no such file or directory, permission denied]]
+    - {program: [kube-apiserver, kubernetes], line: [private key does not match public key, failed to find any PEM data]}
   values: ['open (?P<file>/[\w./-]+):']
   overrules: [permission, cert-bad, bad-config]
   commands:
@@ -118,8 +133,13 @@
   general: true
   confidence: likely
   match:
-    - "@kube-apiserver | kubernetes | unknown & encryption provider config | loading audit policy file | invalid authentication config | --etcd-servers must be specified | enable-admission-plugins plugin | is not a valid mode & error | failed"
-    - "@kube-apiserver | kubernetes & command failed | Error: & no such file or directory | invalid argument | permission denied | address already in use & !etcdserver: | dial unix"
+    - program: [kube-apiserver, kubernetes, unknown]
+      line: [encryption provider config, loading audit policy file, invalid authentication config, "--etcd-servers must be specified", enable-admission-plugins plugin, is not a valid mode]
+      and: [[error, failed]]
+    - program: [kube-apiserver, kubernetes]
+      line: [command failed, "Error:"]
+      and: [[no such file or directory, invalid argument, permission denied, address already in use]]
+      not: ["etcdserver:", dial unix]
   overrules: *misread-flags
   commands:
     kubeadm: [cat -n /etc/kubernetes/manifests/kube-apiserver.yaml]
@@ -128,7 +148,9 @@
 - id: apiserver-etcd-endpoint/tls
   confidence: likely
   match:
-    - "@kube-apiserver & addrConn.createTransport | retrying of unary invoker & x509: | remote error: tls: | first record does not look like a TLS handshake"
+    - program: kube-apiserver
+      line: [addrConn.createTransport, retrying of unary invoker]
+      and: [["x509:", "remote error: tls:", first record does not look like a TLS handshake]]
   overrules: [cert-bad]
   commands:
     kubeadm:
@@ -140,8 +162,14 @@
 - id: apiserver-etcd-endpoint
   confidence: likely
   match:
-    - "@kube-apiserver & addrConn.createTransport & connection refused & !:2379: | :2399 | :2382 | :4001 | :4002 | dial unix"
-    - "@kube-apiserver & addrConn.createTransport | :2379 & no such host | no route to host | i/o timeout & !127.0.0.1 | dial unix"
+    - program: kube-apiserver
+      line: addrConn.createTransport
+      and: [[connection refused]]
+      not: [":2379:", ":2399", ":2382", ":4001", ":4002", dial unix]
+    - program: kube-apiserver
+      line: [addrConn.createTransport, ":2379"]
+      and: [[no such host, no route to host, i/o timeout]]
+      not: ["127.0.0.1", dial unix]
   values: ['Addr: "(?P<endpoint>[^"]+)"', 'dial tcp (?P<endpoint>[\w.-]+:\d+)']
   overrules: [network-partition]
   commands:
@@ -150,7 +178,10 @@
 - id: cert-bad/apiserver-name
   confidence: certain
   match:
-    - "@kubectl | kubelet | kubeadm | kubernetes & certificate is valid for & Unable to connect to the server | :6443 & !webhook"
+    - program: [kubectl, kubelet, kubeadm, kubernetes]
+      line: certificate is valid for
+      and: [[Unable to connect to the server, ":6443"]]
+      not: webhook
   values: [', not (?P<name>[\w.-]*\w)']
   on: control-plane
   commands:
@@ -160,7 +191,7 @@
 - id: kubeconfig-wrong/ca
   confidence: likely
   match:
-    - "@kubectl & certificate signed by unknown authority & Unable to connect to the server | :6443 & !webhook"
+    - {program: kubectl, line: certificate signed by unknown authority, and: [[Unable to connect to the server, ":6443"]], not: webhook}
   on: control-plane
   commands: &copy-kubeconfig
     any: ["{kubectl} get nodes && install -b -D -m 600 {kubeconfig} ~/.kube/config"]
@@ -168,8 +199,10 @@
 - id: stale-member
   confidence: likely
   match:
-    - etcd cluster is not healthy | failed to get etcd status for & failed to dial endpoint | context deadline exceeded | connection refused | no route to host
-  unless: &awaits-member [attempting to see if all cluster endpoints | Announced new etcd member]
+    - line: [etcd cluster is not healthy, failed to get etcd status for]
+      and: [[failed to dial endpoint, context deadline exceeded, connection refused, no route to host]]
+  unless: &awaits-member
+    - {line: [attempting to see if all cluster endpoints, Announced new etcd member]}
   values: ['(?:endpoint|status for) (?P<endpoint>https?://[\w.-]+:\d+)']
   overrules: [quorum-lost, network-partition]
   on: healthy
@@ -181,7 +214,8 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - etcd cluster is not healthy | failed to get etcd status for & failed to dial endpoint | context deadline exceeded | connection refused | no route to host
+    - line: [etcd cluster is not healthy, failed to get etcd status for]
+      and: [[failed to dial endpoint, context deadline exceeded, connection refused, no route to host]]
   with: *awaits-member
   overrules: [quorum-lost, network-partition]
   commands:
@@ -190,16 +224,20 @@
 - id: join-token-expired
   confidence: certain
   match:
-    - could not find a JWS signature in the cluster-info | is invalid for this cluster or it has expired
-    - kubeadm-certs & was not found | might have expired
+    - {line: [could not find a JWS signature in the cluster-info, is invalid for this cluster or it has expired]}
+    - {line: kubeadm-certs, and: [[was not found, might have expired]]}
   on: healthy
   commands:
     kubeadm: ['kubeadm token create --print-join-command --certificate-key "$(kubeadm init phase upload-certs --upload-certs | tail -n 1)"']
   from: kubeadm discovery/token, phases/copycerts
 - id: revision-went-back
   confidence: likely
-  match: [Too large resource version | required revision is a future revision & !hash]
-  with: ["@shell | etcdctl | etcd | k3s | rke2 | unknown & snapshot restore | restored snapshot | cluster-reset & !restored snapshot [index"]
+  match:
+    - {line: [Too large resource version, required revision is a future revision], not: hash}
+  with:
+    - program: [shell, etcdctl, etcd, k3s, rke2, unknown]
+      line: [snapshot restore, restored snapshot, cluster-reset]
+      not: "restored snapshot [index"
   overrules: [data-inconsistent]
   on: each
   commands: &restart-watchers
@@ -210,19 +248,21 @@
   from: kubernetes issues 118501, 131115
 - id: revision-went-back
   confidence: possible
-  match: [Too large resource version]
+  match:
+    - {line: Too large resource version}
   on: each
   commands: *restart-watchers
   from: k8s.io/apiserver pkg/storage/errors.go; kubernetes issue 91073
 - id: request-too-large
   confidence: certain
-  match: ["etcdserver: request is too large | trying to send message larger than max | Request entity too large: limit is"]
+  match:
+    - {line: ["etcdserver: request is too large", trying to send message larger than max, "Request entity too large: limit is"]}
   from: etcd api/v3rpc ErrGRPCRequestTooLarge; kubernetes issue 105863
 - id: webhook-down
   confidence: likely
   match:
-    - "@kubectl & failed calling webhook"
-    - failed calling webhook & deadline exceeded | Client.Timeout | i/o timeout # One that fails open harms only by its delay.
+    - {program: kubectl, line: failed calling webhook}
+    - {line: failed calling webhook, and: [[deadline exceeded, Client.Timeout, i/o timeout]]} # One that fails open harms only by its delay.
   values: ['calling webhook "(?P<name>[^"]+)"']
   on: control-plane
   commands:
@@ -232,8 +272,8 @@
   mistake: true
   confidence: likely
   match:
-    - "@kubectl & localhost:8080 | 127.0.0.1:8080 | [::1]:8080 & refused"
-    - error loading config file & permission denied
+    - {program: kubectl, line: ["localhost:8080", "127.0.0.1:8080", "[::1]:8080"], and: [[refused]]}
+    - {line: error loading config file, and: [[permission denied]]}
   overrules: [permission]
   on: control-plane
   commands: *copy-kubeconfig
@@ -241,8 +281,8 @@
 - id: load-balancer-down
   confidence: likely
   match:
-    - "@systemd | unknown & haproxy.service: | keepalived.service: & failed with result"
-    - CrashLoopBackOff & kube-vip
+    - {program: [systemd, unknown], line: ["haproxy.service:", "keepalived.service:"], and: [[failed with result]]}
+    - {line: CrashLoopBackOff, and: [[kube-vip]]}
   on: control-plane
   commands:
     any: ["{kubectl} --server https://127.0.0.1:6443 --tls-server-name kubernetes get --raw /readyz"]
@@ -251,10 +291,12 @@
   mistake: true
   confidence: certain
   match:
-    - unable to read client-cert | unable to read client-key | unable to read certificate-authority | context was not found for specified context
-    - "@kubectl & error loading config file | no configuration has been provided | current-context is not set | no server found for cluster | no context exists with the name | Missing or incomplete configuration & !permission denied"
-    - '@kubectl & error: context " & does not exist'
-    - "@kubectl & getting credentials: exec | server gave HTTP response to HTTPS client & !webhook"
+    - {line: [unable to read client-cert, unable to read client-key, unable to read certificate-authority, context was not found for specified context]}
+    - program: kubectl
+      line: [error loading config file, no configuration has been provided, current-context is not set, no server found for cluster, no context exists with the name, Missing or incomplete configuration]
+      not: permission denied
+    - {program: kubectl, line: 'error: context "', and: [[does not exist]]}
+    - {program: kubectl, line: ["getting credentials: exec", server gave HTTP response to HTTPS client], not: webhook}
   overrules: [permission, cert-bad]
   on: client
   commands: &show-kubeconfig
@@ -262,15 +304,16 @@
   from: client-go tools/clientcmd/validation.go
 - id: kubeconfig-wrong/anonymous
   confidence: likely
-  match: ["@kubectl & system:anonymous & forbidden & !subresource=proxy"]
+  match:
+    - {program: kubectl, line: "system:anonymous", and: [[forbidden]], not: subresource=proxy}
   on: control-plane
   commands: *copy-kubeconfig
   from: Kubernetes' documentation, Authenticating, anonymous requests
 - id: proxy-in-the-way
   confidence: likely
   match:
-    - "@kubectl | kubelet | kubeadm | kube-apiserver | etcdctl | etcd-client & proxyconnect tcp & !pull"
-    - "Unable to connect to the server: Forbidden | Unable to connect to the server: Service Unavailable | Unable to connect to the server: Bad Gateway"
+    - {program: [kubectl, kubelet, kubeadm, kube-apiserver, etcdctl, etcd-client], line: proxyconnect tcp, not: pull}
+    - {line: ["Unable to connect to the server: Forbidden", "Unable to connect to the server: Service Unavailable", "Unable to connect to the server: Bad Gateway"]}
   overrules: [dns]
   on: client
   commands:
@@ -278,7 +321,11 @@
   from: Go net/http; kubeadm's preflight check HTTPProxy
 - id: dns/apiserver
   confidence: likely
-  match: ["@kubectl | kubelet | kubeadm & dial tcp: lookup & Unable to connect to the server | :6443 & !proxyconnect | webhook"]
+  match:
+    - program: [kubectl, kubelet, kubeadm]
+      line: "dial tcp: lookup"
+      and: [[Unable to connect to the server, ":6443"]]
+      not: [proxyconnect, webhook]
   values: ['lookup (?P<name>[\w.-]+)']
   on: client
   commands:
@@ -287,8 +334,8 @@
 - id: ca-mismatch
   confidence: likely
   match:
-    - "@kubelet | kube-controller-manager | kube-scheduler | kubeadm & certificate signed by unknown authority & :6443"
-    - "@kube-apiserver & Unable to authenticate the request & certificate signed by unknown authority"
+    - {program: [kubelet, kube-controller-manager, kube-scheduler, kubeadm], line: certificate signed by unknown authority, and: [[":6443"]]}
+    - {program: kube-apiserver, line: Unable to authenticate the request, and: [[certificate signed by unknown authority]]}
   overrules: [cert-bad]
   on: each
   commands:
@@ -297,7 +344,8 @@
   from: Go crypto/x509
 - id: service-account-key-changed
   confidence: likely
-  match: [invalid bearer token & verification error | error in cryptographic primitive]
+  match:
+    - {line: invalid bearer token, and: [[verification error, error in cryptographic primitive]]}
   on: each
   commands:
     kubeadm: [sha256sum /etc/kubernetes/pki/sa.key /etc/kubernetes/pki/sa.pub]
@@ -306,20 +354,23 @@
 - id: learner-behind/join
   confidence: certain
   remedy: unsafe-to-act
-  match: ["@kubeadm & error execution phase & in sync with leader | too many learner members"]
+  match:
+    - {program: kubeadm, line: error execution phase, and: [[in sync with leader, too many learner members]]}
   on: healthy
   commands:
     kubeadm: ["{etcdctl} member list -w table"]
   from: kubeadm issue 2997
 - id: apiserver-etcd-endpoint/external
   confidence: certain
-  match: ["[ERROR ExternalEtcd"]
+  match:
+    - {line: "[ERROR ExternalEtcd"}
   overrules: [cert-bad, network-partition, preflight-failed]
   from: kubeadm's preflight checks ExternalEtcdVersion and ExternalEtcdClientCertificates
 - id: node-in-use
   confidence: certain
   remedy: unsafe-to-act
-  match: ["[ERROR FileAvailable- | [ERROR Port-6443 | [ERROR Port-1025"]
+  match:
+    - {line: ["[ERROR FileAvailable-", "[ERROR Port-6443", "[ERROR Port-1025"]}
   overrules: [data-dir-exists, port-in-use, preflight-failed]
   commands:
     kubeadm: ["ss -ltnp | grep -E ':(6443|2379|2380|10250) '", ls -l /etc/kubernetes/manifests /var/lib/etcd]
@@ -327,15 +378,16 @@
 - id: version-mismatch/kubeadm
   confidence: certain
   match:
-    - Specified version to upgrade to & too high | higher than | too low
-    - this version of kubeadm only supports deploying clusters | [ERROR KubeletVersion]
+    - {line: Specified version to upgrade to, and: [[too high, higher than, too low]]}
+    - {line: [this version of kubeadm only supports deploying clusters, "[ERROR KubeletVersion]"]}
   overrules: [preflight-failed]
   commands:
     kubeadm: [kubeadm version -o short, kubelet --version, "{kubectl} version"]
   from: kubeadm phases/upgrade/policy.go
 - id: bad-config/control-plane-join
   confidence: certain
-  match: [have a stable controlPlaneEndpoint address | failure loading certificate for CA | failure loading key for service account]
+  match:
+    - {line: [have a stable controlPlaneEndpoint address, failure loading certificate for CA, failure loading key for service account]}
   on: healthy
   commands:
     kubeadm: ["{kubectl} -n kube-system get configmap kubeadm-config -o yaml | grep controlPlaneEndpoint"]
@@ -344,7 +396,8 @@
   confidence: certain
   symptom: true
   remedy: unsafe-to-act
-  match: ["[ERROR ControlPlaneNodesReady] | [ERROR CreateJob] | [ERROR APIServerHealth] | [ERROR MasterNodesReady]"]
+  match:
+    - {line: ["[ERROR ControlPlaneNodesReady]", "[ERROR CreateJob]", "[ERROR APIServerHealth]", "[ERROR MasterNodesReady]"]}
   on: control-plane
   commands:
     kubeadm: ["{kubectl} get nodes", "{kubectl} -n kube-system get pods -o wide"]
@@ -352,5 +405,6 @@
 - id: preflight-failed
   general: true
   confidence: likely
-  match: ["@kubeadm & [ERROR & !etcd | Port-23 | NodesReady] | CreateJob] | APIServerHealth]"]
+  match:
+    - {program: kubeadm, line: "[ERROR", not: [etcd, Port-23, "NodesReady]", "CreateJob]", "APIServerHealth]"]}
   from: kubeadm's preflight checks

@@ -5,7 +5,8 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - failed liveness probe | failed startup probe | liveness probe failed | startup probe failed | liveness probe for | Probe failed & container etcd | kube-system/etcd- | :2381 | :2379 | "etcd"
+    - line: [failed liveness probe, failed startup probe, liveness probe failed, startup probe failed, liveness probe for, Probe failed]
+      and: [[container etcd, kube-system/etcd-, ":2381", ":2379", '"etcd"']]
   commands:
     any: ["{etcd_log} 2>&1 | novatui explain"]
   from: kubernetes pkg/kubelet/prober, pkg/kubelet/kuberuntime
@@ -13,7 +14,8 @@
   confidence: certain
   symptom: true
   remedy: unsafe-to-act
-  match: ["@etcd | unknown & remote peer because it was removed | since it was removed"]
+  match:
+    - {program: [etcd, unknown], line: [remote peer because it was removed, since it was removed]}
   on: healthy
   commands:
     any: ["{etcdctl} member list -w table"]
@@ -22,7 +24,9 @@
   confidence: certain
   symptom: true
   remedy: unsafe-to-act
-  match: ["@etcdctl | unknown & unstarted & ://", no available published client urls]
+  match:
+    - {program: [etcdctl, unknown], line: unstarted, and: [["://"]]}
+    - {line: no available published client urls}
   commands:
     any: ["{etcd_log} 2>&1 | novatui explain"]
   from: etcd etcdctl/ctlv3/command/printer.go. A member has no name until it has joined
@@ -31,9 +35,11 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - trying to join etcd cluster | etcd cluster join failed | ETCD join failed | Failed to get member list from etcd cluster
-    - stalled at RaftAppliedIndex | error syncing endpoints with etc | could not retrieve the list of etcd endpoints
-  over: ["@etcd & ready to serve client requests", is up and running]
+    - {line: [trying to join etcd cluster, etcd cluster join failed, ETCD join failed, Failed to get member list from etcd cluster]}
+    - {line: [stalled at RaftAppliedIndex, error syncing endpoints with etc, could not retrieve the list of etcd endpoints]}
+  over:
+    - {program: etcd, line: ready to serve client requests}
+    - {line: is up and running}
   on: healthy
   commands:
     any: ["{etcdctl} member list -w table", "{etcd_log} 2>&1 | novatui explain"]
@@ -42,8 +48,10 @@
   confidence: likely
   symptom: true
   remedy: unsafe-to-act
-  match: [failed to build initial etcd cluster]
-  over: ["@etcd & ready to serve client requests"]
+  match:
+    - {line: failed to build initial etcd cluster}
+  over:
+    - {program: etcd, line: ready to serve client requests}
   commands:
     talos: [talosctl dmesg | grep etcd, talosctl etcd members]
   from: Talos's etcd service joins the cluster in its pre state
@@ -51,8 +59,10 @@
   confidence: likely
   symptom: true
   remedy: unsafe-to-act
-  match: ["==> & Cluster not responding | Cluster not healthy | Disaster recovery is disabled | enough active endpoints | no active endpoints"]
-  over: ["@etcd & ready to serve client requests"]
+  match:
+    - {line: "==>", and: [[Cluster not responding, Cluster not healthy, Disaster recovery is disabled, enough active endpoints, no active endpoints]]}
+  over:
+    - {program: etcd, line: ready to serve client requests}
   overrules: [quorum-lost]
   commands:
     bitnami: ["kubectl get statefulset,pods,pvc -l app.kubernetes.io/name=etcd", "{etcd_log} 2>&1 | novatui explain"]
@@ -61,8 +71,10 @@
   confidence: likely
   symptom: true
   remedy: unsafe-to-act
-  match: ["Waiting for time sync & etcd | [Waiting]"]
-  unless: ["service[etcd](Running) | service[etcd](Preparing) | [Running] | [Preparing]"]
+  match:
+    - {line: Waiting for time sync, and: [[etcd, "[Waiting]"]]}
+  unless:
+    - {line: ["service[etcd](Running)", "service[etcd](Preparing)", "[Running]", "[Preparing]"]}
   commands:
     talos: [talosctl dmesg | grep -iE 'ntp|time']
   from: the conditions of Talos's etcd service
@@ -71,9 +83,9 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - CrashLoopBackOff | Back-off restarting failed container & container=etcd | container etcd | kube-system/etcd-
-    - "@kubectl | crictl | unknown & etcd- & CrashLoopBackOff | Exited & !.service | code=exited"
-    - "@crictl | unknown & etcd & ago & Exited | Restarting ( & !.service | code=exited | Exited (0)"
+    - {line: [CrashLoopBackOff, Back-off restarting failed container], and: [[container=etcd, container etcd, kube-system/etcd-]]}
+    - {program: [kubectl, crictl, unknown], line: etcd-, and: [[CrashLoopBackOff, Exited]], not: [".service", code=exited]}
+    - {program: [crictl, unknown], line: etcd, and: [[ago], [Exited, "Restarting ("]], not: [".service", code=exited, "Exited (0)"]}
   commands: &read-etcd-log
     any: ["{etcd_log} 2>&1 | novatui explain"]
   from: kubernetes pkg/kubelet/kuberuntime
@@ -81,8 +93,10 @@
   confidence: certain
   symptom: true
   remedy: unsafe-to-act
-  match: ["is unhealthy: failed to | exceeded header timeout | failed to check the health of member | Failed to get the status of endpoint"]
-  with: ["is healthy: successfully committed proposal | got healthy result from"]
+  match:
+    - {line: ["is unhealthy: failed to", exceeded header timeout, failed to check the health of member, Failed to get the status of endpoint]}
+  with:
+    - {line: ["is healthy: successfully committed proposal", got healthy result from]}
   overrules: [quorum-lost]
   commands: *read-etcd-log
   from: etcd issue 10353. The health check is a linearizable read, which needs quorum
@@ -91,18 +105,19 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - ":2379: | :2379/ | port=2379 & connection refused"
-    - error creating storage factory | Unable to create storage backend | [-]etcd failed
+    - {line: [":2379:", ":2379/", port=2379], and: [[connection refused]]}
+    - {line: [error creating storage factory, Unable to create storage backend, "[-]etcd failed"]}
   over: &etcd-answers
-    - "@etcd & ready to serve client requests"
-    - data store connection OK | Connection to etcd is ready | is up and running | Serving securely on
+    - {program: etcd, line: ready to serve client requests}
+    - {line: [data store connection OK, Connection to etcd is ready, is up and running, Serving securely on]}
   commands: *read-etcd-log
   from: kubernetes issues 89368, 96263
 - id: etcd-down/unreachable
   confidence: likely
   symptom: true
   remedy: unsafe-to-act
-  match: [":2379: & no route to host | i/o timeout | network is unreachable"]
+  match:
+    - {line: ":2379:", and: [[no route to host, i/o timeout, network is unreachable]]}
   over: *etcd-answers
   values: ['dial tcp (?P<endpoint>[\w.-]+:2379)']
   overrules: [quorum-lost]
@@ -114,14 +129,15 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - Failed to bring up Etcd Plane | failed to check etcd health | waiting for etcd to be healthy & !OK
-    - etcd & Waiting for probes | insufficient members | members are down | etcdMembersDown | etcdInsufficientMembers | etcdNoLeader
-    - EtcdMembersDegraded & is unhealthy | are unhealthy | not started
-    - StaticPodsDegraded | EtcdMembersControllerDegraded | EtcdEndpointsDegraded & etcd- | etcd client
-    - service[etcd] | etcd  & Error running Containerd | Health check failed | Waiting for etcd spec | Failed to run pre stage | Running pre state
-    - "LAST HEALTH MESSAGE & deadline exceeded | etcd"
-    - "@kubectl | unknown & etcd-0 | etcd-1 | etcd-2 & Unhealthy & probe failed | Get "
-    - "FAILED - RETRYING & etcd cluster"
+    - {line: [Failed to bring up Etcd Plane, failed to check etcd health, waiting for etcd to be healthy], not: OK}
+    - {line: etcd, and: [[Waiting for probes, insufficient members, members are down, etcdMembersDown, etcdInsufficientMembers, etcdNoLeader]]}
+    - {line: EtcdMembersDegraded, and: [[is unhealthy, are unhealthy, not started]]}
+    - {line: [StaticPodsDegraded, EtcdMembersControllerDegraded, EtcdEndpointsDegraded], and: [[etcd-, etcd client]]}
+    - line: ["service[etcd]", "etcd "]
+      and: [[Error running Containerd, Health check failed, Waiting for etcd spec, Failed to run pre stage, Running pre state]]
+    - {line: LAST HEALTH MESSAGE, and: [[deadline exceeded, etcd]]}
+    - {program: [kubectl, unknown], line: [etcd-0, etcd-1, etcd-2], and: [[Unhealthy], [probe failed, "Get "]]}
+    - {line: FAILED - RETRYING, and: [[etcd cluster]]}
   over: *etcd-answers
   overrules: [quorum-lost]
   commands: *read-etcd-log
@@ -130,8 +146,10 @@
   confidence: likely
   symptom: true
   remedy: unsafe-to-act
-  match: ["EVENTS & Running pre state"]
-  unless: ["ID   & kubelet | apid | trustd |  cri"]
+  match:
+    - {line: EVENTS, and: [[Running pre state]]}
+  unless:
+    - {line: "ID  ", and: [[kubelet, apid, trustd, " cri"]]}
   commands:
     talos: [talosctl dmesg | grep etcd, talosctl etcd members]
   from: Talos's etcd service joins the cluster in its pre state
@@ -141,8 +159,8 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - Failed to test data store connection | Failed to test etcd connection | Waiting for etcd server to become available | Failed to check local etcd status | Container for etcd not found | Pod for etcd not synced
-    - failed to reconcile with & deadline exceeded
+    - {line: [Failed to test data store connection, Failed to test etcd connection, Waiting for etcd server to become available, Failed to check local etcd status, Container for etcd not found, Pod for etcd not synced]}
+    - {line: failed to reconcile with, and: [[deadline exceeded]]}
   over: *etcd-answers
   commands: *read-etcd-log
   from: rke2 issues 4121, 5683
@@ -151,10 +169,12 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - "@kubectl | kube-apiserver | kubelet | kubernetes | kube-controller-manager | kube-scheduler | kubeadm | etcd-client & etcdserver: request timed out | etcdserver: leader changed | etcdserver: too many requests"
-    - "@etcdctl | etcd-client | kube-apiserver & code = DeadlineExceeded | Error: context deadline exceeded | handshake failed: context deadline exceeded"
-    - "@kubectl & Error from server & code = DeadlineExceeded"
-    - '@kube-apiserver & "command failed" err="context deadline exceeded"'
+    - program: [kubectl, kube-apiserver, kubelet, kubernetes, kube-controller-manager, kube-scheduler, kubeadm, etcd-client]
+      line: ["etcdserver: request timed out", "etcdserver: leader changed", "etcdserver: too many requests"]
+    - program: [etcdctl, etcd-client, kube-apiserver]
+      line: [code = DeadlineExceeded, "Error: context deadline exceeded", "handshake failed: context deadline exceeded"]
+    - {program: kubectl, line: Error from server, and: [[code = DeadlineExceeded]]}
+    - {program: kube-apiserver, line: '"command failed" err="context deadline exceeded"'}
   overrules: [slow-disk]
   on: control-plane
   commands:
@@ -165,11 +185,11 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - "@any & etcdserver: leader changed | etcdserver: too many requests"
-    - etcdHighNumberOfLeaderChanges | etcdHighFsyncDurations | etcdHighCommitDurations | etcdGRPCRequestsSlow | etcdMemberCommunicationSlow
-    - "@unknown & changed leader from"
-    - "Trace[ & etcd3 & total time"
-    - task etcd & blocked for more than
+    - {program: any, line: ["etcdserver: leader changed", "etcdserver: too many requests"]}
+    - {line: [etcdHighNumberOfLeaderChanges, etcdHighFsyncDurations, etcdHighCommitDurations, etcdGRPCRequestsSlow, etcdMemberCommunicationSlow]}
+    - {program: unknown, line: changed leader from}
+    - {line: "Trace[", and: [[etcd3], [total time]]}
+    - {line: task etcd, and: [[blocked for more than]]}
   on: each
   commands:
     any: [iostat -x 1 5, "{etcd_log} 2>&1 | novatui explain"]
@@ -179,7 +199,9 @@
   symptom: true
   remedy: unsafe-to-act
   rancher: true
-  match: [Slow SQL, database is locked & /registry/ | compact]
+  match:
+    - {line: Slow SQL}
+    - {line: database is locked, and: [[/registry/, compact]]}
   commands:
     rancher: ["ls -lh {server}/db", iostat -x 1 5]
   from: kine pkg/metrics
@@ -188,7 +210,8 @@
   rancher: true
   symptom: true
   remedy: unsafe-to-act
-  match: ["failed to get CA certs & 127.0.0.1:6444"]
+  match:
+    - {line: failed to get CA certs, and: [["127.0.0.1:6444"]]}
   on: control-plane
   commands:
     rancher: ["journalctl -u {unit} -n 500 --no-pager | novatui explain"]
@@ -197,7 +220,8 @@
   confidence: likely
   symptom: true
   remedy: unsafe-to-act
-  match: [leaderelection lost | leader election lost | failed to renew lease]
+  match:
+    - {line: [leaderelection lost, leader election lost, failed to renew lease]}
   commands: *read-etcd-log
   from: client-go tools/leaderelection; kubernetes issues 74340, 88111
 - id: apiserver-down/crash-loop
@@ -205,7 +229,9 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - CrashLoopBackOff | Back-off restarting failed container | Exited & kube-apiserver & !.service | code=exited | process exited
+    - line: [CrashLoopBackOff, Back-off restarting failed container, Exited]
+      and: [[kube-apiserver]]
+      not: [".service", code=exited, process exited]
   commands:
     any: ['{crictl} logs --tail 30 "$({crictl} ps -a -q --name kube-apiserver | head -n 1)" 2>&1 | novatui explain']
   from: kubernetes pkg/kubelet/kuberuntime
@@ -215,9 +241,10 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - "@k3s | rke2 & kube-apiserver pod not found | Pod for kube-apiserver not synced | Waiting for API server to become available"
-    - "@k3s | rke2 & server is not ready & /readyz: 500"
-  over: [is up and running | Kube API server is now running]
+    - {program: [k3s, rke2], line: [kube-apiserver pod not found, Pod for kube-apiserver not synced, Waiting for API server to become available]}
+    - {program: [k3s, rke2], line: server is not ready, and: [["/readyz: 500"]]}
+  over:
+    - {line: [is up and running, Kube API server is now running]}
   commands:
     k3s: ["journalctl -u {unit} -n 500 --no-pager | novatui explain"]
     rke2:
@@ -228,8 +255,10 @@
   confidence: certain
   symptom: true
   remedy: unsafe-to-act
-  match: [liveness probe failed | startup probe failed | failed liveness probe | failed startup probe]
-  with: ["@shell | kubelet | kubectl | unknown & kube-apiserver"]
+  match:
+    - {line: [liveness probe failed, startup probe failed, failed liveness probe, failed startup probe]}
+  with:
+    - {program: [shell, kubelet, kubectl, unknown], line: kube-apiserver}
   on: control-plane
   commands:
     any: ["{kubectl} get --raw '/livez?verbose'"]
@@ -238,7 +267,8 @@
   confidence: certain
   symptom: true
   remedy: unsafe-to-act
-  match: [CrashLoopBackOff | Back-off restarting failed container & kube-controller-manager]
+  match:
+    - {line: [CrashLoopBackOff, Back-off restarting failed container], and: [[kube-controller-manager]]}
   commands:
     any: ['{crictl} logs --tail 30 "$({crictl} ps -a -q --name kube-controller-manager | head -n 1)" 2>&1 | novatui explain']
   from: kubernetes pkg/kubelet/kuberuntime
@@ -246,7 +276,8 @@
   confidence: certain
   symptom: true
   remedy: unsafe-to-act
-  match: [CrashLoopBackOff | Back-off restarting failed container & kube-scheduler]
+  match:
+    - {line: [CrashLoopBackOff, Back-off restarting failed container], and: [[kube-scheduler]]}
   commands:
     any: ['{crictl} logs --tail 30 "$({crictl} ps -a -q --name kube-scheduler | head -n 1)" 2>&1 | novatui explain']
   from: kubernetes pkg/kubelet/kuberuntime
@@ -255,8 +286,8 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - kubelet isn't running or healthy | The kubelet is not healthy after
-    - "@kubelet & Main process exited | Active: activating | Active: failed & !status=0/SUCCESS"
+    - {line: ["kubelet isn't running or healthy", The kubelet is not healthy after]}
+    - {program: kubelet, line: [Main process exited, "Active: activating", "Active: failed"], not: status=0/SUCCESS}
   commands:
     any: ["journalctl -u {unit} -n 100 --no-pager | novatui explain"]
   from: kubeadm util/apiclient/wait.go
@@ -265,7 +296,8 @@
   rancher: true
   symptom: true
   remedy: unsafe-to-act
-  match: ["@rke2 | unknown & Kubelet exited: | temporary kubelet process exited"]
+  match:
+    - {program: [rke2, unknown], line: ["Kubelet exited:", temporary kubelet process exited]}
   commands:
     rancher: [tail -n 100 /var/lib/rancher/rke2/agent/logs/kubelet.log | novatui explain]
   from: rke2 pkg/podexecutor; rke2 issue 1572
@@ -273,7 +305,8 @@
   confidence: certain
   symptom: true
   remedy: unsafe-to-act
-  match: [couldn't upgrade control plane | trying to upgrade the etcd cluster | static Pod hash for component]
+  match:
+    - {line: ["couldn't upgrade control plane", trying to upgrade the etcd cluster, static Pod hash for component]}
   commands: &read-node
     kubeadm: ["{ crictl ps -a; journalctl -u kubelet -n 200 --no-pager; {etcd_log}; } 2>&1 | novatui explain"]
     rancher: ["journalctl -u {unit} -n 500 --no-pager | novatui explain"]
@@ -282,29 +315,34 @@
   confidence: certain
   symptom: true
   remedy: unsafe-to-act
-  match: [timeout waiting for etcd cluster to be available | error creating local etcd static pod manifest file]
+  match:
+    - {line: [timeout waiting for etcd cluster to be available, error creating local etcd static pod manifest file]}
   commands: *read-node
   from: kubeadm issues 1712, 2036
 - id: control-plane-not-up/etcd-join
   confidence: likely
   symptom: true
   remedy: unsafe-to-act
-  match: [Initial timeout of 40s passed]
-  with: [Announced new etcd member joining | Waiting for the new etcd member]
+  match:
+    - {line: Initial timeout of 40s passed}
+  with:
+    - {line: [Announced new etcd member joining, Waiting for the new etcd member]}
   commands: *read-node
   from: kubeadm phases/etcd/local.go
 - id: control-plane-not-up
   confidence: certain
   symptom: true
   remedy: unsafe-to-act
-  match: [error execution phase wait-control-plane | couldn't initialize a Kubernetes cluster | Initial timeout of 40s passed | is not healthy after | an error has occurred | error is likely caused by]
+  match:
+    - {line: [error execution phase wait-control-plane, "couldn't initialize a Kubernetes cluster", Initial timeout of 40s passed, is not healthy after, an error has occurred, error is likely caused by]}
   commands: *read-node
   from: kubeadm's phase wait-control-plane
 - id: unauthorized
   confidence: certain
   symptom: true
   remedy: unsafe-to-act
-  match: [You must be logged in to the server | asked for the client to provide credentials]
+  match:
+    - {line: [You must be logged in to the server, asked for the client to provide credentials]}
   on: control-plane
   commands:
     kubeadm: ["{kubectl} get nodes || kubeadm certs check-expiration"]
@@ -315,8 +353,8 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - connection to the server & was refused
-    - ":6443 | :8443 | :6444 | :8080 & connection refused"
+    - {line: connection to the server, and: [[was refused]]}
+    - {line: [":6443", ":8443", ":6444", ":8080"], and: [[connection refused]]}
   on: control-plane
   commands: *read-node
   from: kubeadm issues 1026, 2527
@@ -324,7 +362,8 @@
   confidence: likely
   symptom: true
   remedy: unsafe-to-act
-  match: ["Unable to perform initial & timeout | timed out | deadline exceeded"]
+  match:
+    - {line: Unable to perform initial, and: [[timeout, timed out, deadline exceeded]]}
   commands: *read-node
   from: kubernetes pkg/controlplane/controller.go
 - id: apiserver-down/silent
@@ -332,13 +371,16 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - Unable to connect to the server | :6443 & i/o timeout | no route to host | TLS handshake timeout | EOF | context deadline exceeded | connection reset | no such host | Client.Timeout
-    - "@kubectl & the server is currently unable to handle the request | the server was unable to return a response in the time allotted | apiserver not ready & !metrics"
-    - "http: Handler timeout | request did not complete within | server has received too many requests"
-    - "[-]poststarthook | Failed to wait for apiserver being healthy"
-    - "@kube-apiserver | kubernetes & poststarthook & failed"
-    - '@kubelet & ] node " & " not found'
-    - "@kubelet & Error getting node | Unable to register node with API server & !forbidden | Unauthorized"
+    - line: [Unable to connect to the server, ":6443"]
+      and: [[i/o timeout, no route to host, TLS handshake timeout, EOF, context deadline exceeded, connection reset, no such host, Client.Timeout]]
+    - program: kubectl
+      line: [the server is currently unable to handle the request, the server was unable to return a response in the time allotted, apiserver not ready]
+      not: metrics
+    - {line: ["http: Handler timeout", request did not complete within, server has received too many requests]}
+    - {line: ["[-]poststarthook", Failed to wait for apiserver being healthy]}
+    - {program: [kube-apiserver, kubernetes], line: poststarthook, and: [[failed]]}
+    - {program: kubelet, line: '] node "', and: [['" not found']]}
+    - {program: kubelet, line: [Error getting node, Unable to register node with API server], not: [forbidden, Unauthorized]}
   on: control-plane
   commands:
     any: ["{kubectl} --server https://127.0.0.1:6443 --tls-server-name kubernetes get --raw '/readyz?verbose'", "{etcd_log} 2>&1 | novatui explain"]
@@ -347,7 +389,9 @@
   confidence: certain
   symptom: true
   remedy: unsafe-to-act
-  match: ["required revision has been compacted & Error: | Error from server", "@unknown | kube-apiserver | kubernetes | etcd-client & required revision has been compacted"]
+  match:
+    - {line: required revision has been compacted, and: [["Error:", Error from server]]}
+    - {program: [unknown, kube-apiserver, kubernetes, etcd-client], line: required revision has been compacted}
   on: control-plane
   commands:
     any: ["{etcdctl} endpoint status --cluster -w fields | grep -E 'Endpoint|Revision'"]
@@ -356,7 +400,8 @@
   confidence: certain
   symptom: true
   remedy: unsafe-to-act
-  match: [NetworkPluginNotReady | cni plugin not initialized | cni config uninitialized]
+  match:
+    - {line: [NetworkPluginNotReady, cni plugin not initialized, cni config uninitialized]}
   commands:
     any: [ls -l /etc/cni/net.d /opt/cni/bin, "{kubectl} get pods -A -o wide | grep -v Running"]
   from: kubernetes pkg/kubelet/kubelet.go updateRuntimeUp. Static pods use the host's network and do not need it
@@ -364,7 +409,8 @@
   confidence: certain
   symptom: true
   remedy: unsafe-to-act
-  match: ["@kubectl | unknown & NotReady & v1."]
+  match:
+    - {program: [kubectl, unknown], line: NotReady, and: [[v1.]]}
   on: control-plane
   commands:
     any: ["{kubectl} describe nodes | grep -E '^Name:|^ +Ready '"]
@@ -373,7 +419,8 @@
   confidence: likely
   symptom: true
   remedy: unsafe-to-act
-  match: ["Pod sandbox changed, it will be killed"]
+  match:
+    - {line: "Pod sandbox changed, it will be killed"}
   commands:
     kubeadm: [grep cgroupDriver /var/lib/kubelet/config.yaml, containerd config dump | grep SystemdCgroup]
   from: kubernetes pkg/kubelet/kuberuntime
@@ -381,7 +428,8 @@
   confidence: likely
   symptom: true
   remedy: unsafe-to-act
-  match: [liveness probe failed | startup probe failed | readiness probe failed]
+  match:
+    - {line: [liveness probe failed, startup probe failed, readiness probe failed]}
   on: client
   commands:
     any: [kubectl get events -A --field-selector reason=Unhealthy]
@@ -391,7 +439,8 @@
   confidence: possible
   symptom: true
   remedy: unsafe-to-act
-  match: ["@kubectl | unknown & etcd- | kube-apiserver- | kube-controller-manager- | kube-scheduler- & 1/1 | 0/1 & ! 0 "]
+  match:
+    - {program: [kubectl, unknown], line: [etcd-, kube-apiserver-, kube-controller-manager-, kube-scheduler-], and: [["1/1", "0/1"]], not: " 0 "}
   values: ['(?:^|\s)(?P<name>etcd|kube-apiserver|kube-controller-manager|kube-scheduler)-\S+ +[01]/1 +\w+ +[1-9]']
   needs: [name]
   on: control-plane
@@ -405,7 +454,8 @@
   confidence: possible
   symptom: true
   remedy: unsafe-to-act
-  match: ["@fatal & dial tcp & connection refused"]
+  match:
+    - {line: dial tcp, and: [[connection refused]], is: fatal}
   values: ['dial tcp (?P<endpoint>[\w.-]+:\d+)']
   needs: [endpoint]
   commands:
@@ -416,7 +466,8 @@
   symptom: true
   remedy: unsafe-to-act
   rancher: true
-  match: ["@k3s | rke2 & level=fatal | FATA[ | Failed with result | Failed to start"]
+  match:
+    - {program: [k3s, rke2], line: [level=fatal, "FATA[", Failed with result, Failed to start]}
   commands:
     rancher: ["journalctl -u {unit} -n 500 --no-pager | novatui explain"]
   from: logrus; systemd
@@ -424,21 +475,29 @@
   confidence: possible
   symptom: true
   remedy: unsafe-to-act
-  match: ["@kubeadm & error execution phase | FATAL"]
+  match:
+    - {program: kubeadm, line: [error execution phase, FATAL]}
   commands: *read-node
   from: kubeadm cmd/phases/workflow
 - id: unknown/component
   confidence: possible
   symptom: true
   remedy: unsafe-to-act
-  match: ["@kube-apiserver | kube-controller-manager | kube-scheduler | kubelet | kubernetes & command failed | could not | unable to | failed to", "@kube-apiserver | kube-controller-manager | kube-scheduler | kubelet | kubernetes & @fatal & error & !unknown flag: | panic: "]
+  match:
+    - program: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubernetes]
+      line: [command failed, could not, unable to, failed to]
+    - program: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubernetes]
+      line: error
+      not: ["unknown flag:", "panic: "]
+      is: fatal
   commands: *read-node
   from: k8s.io/component-base cli/run.go
 - id: unknown/etcdctl
   confidence: possible
   symptom: true
   remedy: unsafe-to-act
-  match: ["@etcdctl & Error: "]
+  match:
+    - {program: etcdctl, line: "Error: "}
   on: control-plane
   commands:
     any: ["{etcdctl} endpoint status --cluster -w table"]
@@ -447,7 +506,8 @@
   confidence: possible
   symptom: true
   remedy: unsafe-to-act
-  match: ["@kubectl & Error from server"]
+  match:
+    - {program: kubectl, line: Error from server}
   on: client
   commands:
     any: ["kubectl get --raw '/readyz?verbose'"]
@@ -456,7 +516,8 @@
   confidence: possible
   symptom: true
   remedy: unsafe-to-act
-  match: ["@kubectl & error: | Unable to connect to the server"]
+  match:
+    - {program: kubectl, line: ["error:", Unable to connect to the server]}
   on: client
   commands:
     any: [kubectl config view --minify, "kubectl get --raw '/readyz?verbose'"]

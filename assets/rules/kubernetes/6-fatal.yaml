@@ -3,7 +3,8 @@
 - id: file-missing
   confidence: likely
   fallback: true
-  match: ["@fatal & @any & no such file or directory & !dial unix | /proc/ | /sys/"]
+  match:
+    - {program: any, line: no such file or directory, not: [dial unix, /proc/, /sys/], is: fatal}
   values: &file ['(?:open|stat|lstat|read|mkdir|chdir|exec) "?(?P<file>[\w./@+-]+)"?: ']
   needs: [file]
   commands:
@@ -12,7 +13,8 @@
 - id: permission/fatal
   confidence: likely
   fallback: true
-  match: ["@fatal & @any & permission denied | read-only file system & !etcdserver: | auth: | publickey"]
+  match:
+    - {program: any, line: [permission denied, read-only file system], not: ["etcdserver:", "auth:", publickey], is: fatal}
   values: *file
   commands:
     any: ["namei -l {file}"]
@@ -20,7 +22,8 @@
 - id: port-in-use/fatal
   confidence: likely
   fallback: true
-  match: ["@fatal & @any & address already in use"]
+  match:
+    - {program: any, line: address already in use, is: fatal}
   values: ['listen tcp\d? \S*:(?P<port>\d+)']
   commands:
     any: ["ss -ltnp sport = :{port}"]
@@ -28,18 +31,23 @@
 - id: listen-addr-absent/fatal
   confidence: likely
   fallback: true
-  match: ["@fatal & @any & cannot assign requested address | no default routes found | unable to select an IP from default routes"]
+  match:
+    - {program: any, line: [cannot assign requested address, no default routes found, unable to select an IP from default routes], is: fatal}
   commands:
     any: [ip -brief address, ip route]
   from: EADDRNOTAVAIL; k8s.io/apimachinery pkg/util/net ChooseHostInterface
 - id: unknown-flag/fatal
   confidence: likely
   fallback: true
-  match: ["@fatal & unknown flag: | flag provided but not defined"]
+  match:
+    - {line: ["unknown flag:", flag provided but not defined], is: fatal}
   values: ['(?:unknown flag|not defined): -+(?P<flag>[\w-]+)']
   from: spf13/pflag, Go flag
 - id: bad-config/fatal
   confidence: likely
   fallback: true
-  match: ["@fatal & @any & required flag | must be specified | must be set | invalid value | invalid argument \" | cannot set feature gate | invalid configuration | error unmarshaling | strict decoding error | yaml: line"]
+  match:
+    - program: any
+      line: [required flag, must be specified, must be set, invalid value, 'invalid argument "', cannot set feature gate, invalid configuration, error unmarshaling, strict decoding error, "yaml: line"]
+      is: fatal
   from: spf13/pflag, k8s.io/component-base, sigs.k8s.io/yaml

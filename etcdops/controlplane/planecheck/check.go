@@ -12,8 +12,8 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/action"
 	"github.com/novatui/novatui/etcdops/controlplane/invariant"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logread"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
@@ -214,7 +214,7 @@ func grep(log []controlplane.LogLine, texts ...string) []controlplane.LogLine {
 // recognize returns the lines of a program's log that match a rule of assets/rules/kubernetes.
 func recognize(log []controlplane.LogLine, of logsource.Speaker, rule string) []controlplane.LogLine {
 	return slices.DeleteFunc(slices.Clone(log), func(l controlplane.LogLine) bool {
-		return !slices.ContainsFunc(logread.Recognize(of, []string{l.Text}), func(f kuberules.Finding) bool { return f.ID == rule })
+		return !slices.ContainsFunc(logread.Recognize(of, []string{l.Text}), func(f logrules.Finding) bool { return f.ID == rule })
 	})
 }
 

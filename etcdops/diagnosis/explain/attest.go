@@ -3,7 +3,6 @@ package explain
 import (
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/etcdops/logs/logread"
@@ -12,29 +11,24 @@ import (
 	"github.com/novatui/novatui/internal/text/substring"
 )
 
-var loadIndex = sync.OnceValue(func() *logrules.Index { return logrules.NewIndex(logrules.Known()) })
-
 // run is a process with what its lines say to etcd's rules.
 type run struct {
 	*logread.Process
-	said *logrules.Run
+	said *logrules.Matcher
 	bad  int // errors that count, and that no rule knows as harmless
 }
 
 // applyRules shows a process to etcd's rules. Only the lines that counts accepts are evidence; the rest is context.
 func (s *said) applyRules(p *logread.Process, keep logrules.Keep, counts func(*logread.Entry) bool) *run {
-	r := &run{Process: p, said: loadIndex().NewRun(keep, func(r *logrules.Rule) bool { return r.Reads(s.source) })}
+	r := &run{Process: p, said: logrules.For(logrules.Etcd).NewMatcher(keep, func(r *logrules.Rule) bool { return r.Reads(s.source) })}
 	for _, e := range p.Entries {
 		l, isHarmless := line{e, s}, false
-		var set logrules.Literals
-		if l.concernsEtcd() && loadIndex().Scan([]byte(e.Text), &set) {
-			ruled := logrules.NewLine(e.Parsed, true)
-			if ruled.Attests = l.findAttestable(); !counts(e) {
-				ruled.Attests = func(string) bool { return false }
+		if l.concernsEtcd() {
+			ruled := e.ForRules(0, counts(e))
+			if counts(e) {
+				ruled.Attests = l.findAttestable()
 			}
-			for _, h := range r.said.Add(ruled, e.Place, e.Place, &set) {
-				h.Count, isHarmless = h.Count+e.Count-1, isHarmless || h.Harmless
-			}
+			isHarmless = slices.ContainsFunc(r.said.Add(ruled), func(h *logrules.Hit) bool { return h.Harmless })
 		}
 		if counts(e) && !isHarmless && l.isError() {
 			r.bad++

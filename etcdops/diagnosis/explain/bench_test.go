@@ -97,7 +97,7 @@ func BenchmarkGrep(b *testing.B) {
 	}
 	path := bigJournal(b, journalBytes)
 	var words []string
-	for _, s := range logrules.Known().Literals() {
+	for _, s := range logrules.For(logrules.Etcd).Literals() {
 		words = append(words, regexp.QuoteMeta(s))
 	}
 	b.SetBytes(journalBytes)

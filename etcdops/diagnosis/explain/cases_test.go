@@ -222,7 +222,7 @@ func TestEveryVariantHasItsWords(t *testing.T) {
 			}
 		}
 	}
-	for _, rule := range x.rules.List {
+	for _, rule := range logrules.For(logrules.Etcd).List {
 		check(rule.Cause, rule.Variant)
 		if len(rule.Past) > 0 {
 			check(rule.Cause, "past")

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 )
@@ -13,8 +12,8 @@ import (
 // Links that only point back cannot form a cycle, although rules/causes.yaml has some.
 type chain struct {
 	causes   []etcdops.Cause
-	explains [][]string          // by place in causes
-	findings []kuberules.Finding // those among causes
+	explains [][]string         // by place in causes
+	findings []logrules.Finding // those among causes
 }
 
 // findParent returns the cause from which another one follows. A suspicion explains only symptoms and suspicions.
@@ -36,7 +35,7 @@ func (ch *chain) addEtcdCause(c etcdops.Cause) {
 }
 
 // addFinding links only a symptom: any other finding names a fault of its own.
-func (ch *chain) addFinding(c etcdops.Cause, f kuberules.Finding) {
+func (ch *chain) addFinding(c etcdops.Cause, f logrules.Finding) {
 	if f.Symptom {
 		c.ExplainedBy = ch.findParent(c)
 	}
@@ -44,7 +43,7 @@ func (ch *chain) addFinding(c etcdops.Cause, f kuberules.Finding) {
 }
 
 // addSymptom adds a symptom if it follows from an earlier cause.
-func (ch *chain) addSymptom(c etcdops.Cause, f kuberules.Finding) {
+func (ch *chain) addSymptom(c etcdops.Cause, f logrules.Finding) {
 	if c.ID != "unknown" && ch.findParent(c).ID != "" && !slices.ContainsFunc(ch.causes, func(o etcdops.Cause) bool { return o.ID == c.ID }) {
 		ch.addFinding(c, f)
 	}
@@ -52,9 +51,9 @@ func (ch *chain) addSymptom(c etcdops.Cause, f kuberules.Finding) {
 
 // listConsequences returns what a finding explains. A mistake on the command line of etcdctl or kubectl shares its ID
 // with a fault of etcd, but has none of its consequences.
-func listConsequences(f kuberules.Finding) []string {
+func listConsequences(f logrules.Finding) []string {
 	cause := logrules.Known().Causes[f.Cause]
-	by := f.Evidence[0].Speaker
+	by := f.Evidence[0].Line.By.Speaker
 	if cause.Remedy != "" && (f.Symptom || by == logsource.Etcdctl || by == logsource.EtcdClient || by == logsource.Kubectl) {
 		return nil
 	}

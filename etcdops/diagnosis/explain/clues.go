@@ -7,7 +7,6 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 )
 
@@ -111,9 +110,9 @@ func (x *writer) addClueCheck(c *etcdops.Cause, k clue, isBlank bool) {
 	if !isBlank || k.check == "" || !x.platform.HasNodeTools() {
 		return
 	}
-	place := kuberules.AffectedNode
+	place := logrules.AffectedNode
 	if k.cause == "cluster-id-mismatch" {
-		place = kuberules.EachNode // A member lists only its own cluster.
+		place = logrules.EachNode // A member lists only its own cluster.
 	}
 	x.setCommands(c, place, "", x.expandEach([]string{k.check}))
 	x.addPlatformNotes(c)

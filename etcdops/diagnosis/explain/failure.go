@@ -9,7 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis/fixeffect"
 	"github.com/novatui/novatui/etcdops/logs/errorline"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
+	"github.com/novatui/novatui/etcdops/logs/logplatform"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 )
@@ -35,7 +35,7 @@ func (r reading) mayEnd(unit string) bool {
 func (r reading) weigh() int {
 	weight := 2 * int(r.Level)
 	switch {
-	case r.Kind == errorline.UnitFailed:
+	case r.Kind.ID == errorline.UnitFailed:
 		return 2*int(errorline.Plain) + 1
 	case r.Level == errorline.Exit:
 		weight += 10
@@ -46,7 +46,7 @@ func (r reading) weigh() int {
 	if r.Kind.Precise {
 		return weight + 4
 	}
-	if r.Kind != errorline.Other {
+	if r.Kind.ID != errorline.Other {
 		weight++
 	}
 	return weight
@@ -113,10 +113,10 @@ func (x *writer) correctHead(a *Answer, list []reading) bool {
 	head := a.Causes[0]
 	// Another line may bear the cause out.
 	isAttested := slices.ContainsFunc(list, func(r reading) bool {
-		return r.Kind.Cause == head.ID && r.Kind.Corrects == nil && (r.Object != "" || head.ID != "permission")
+		return r.Kind.Cause == head.ID && r.Kind.Overrules == nil && (r.Object != "" || head.ID != "permission")
 	})
 	for i, r := range list {
-		isMisread := slices.Contains(r.Kind.Corrects, head.ID) && !isAttested
+		isMisread := slices.Contains(r.Kind.Overrules, head.ID) && !isAttested
 		isWrapped := i == 0 && head.Symptom && head.ID != "unknown" && r.Kind.Precise
 		if (isMisread || isWrapped) && isQuotedIn(r.evidence, a.Causes[:1]) {
 			r.Level = max(r.Level, errorline.Error)
@@ -135,13 +135,13 @@ func (x *writer) correctHead(a *Answer, list []reading) bool {
 func (x *writer) addToSymptom(a *Answer, r reading) {
 	c := &a.Causes[0]
 	switch {
-	case r.Kind == errorline.UnitFailed:
+	case r.Kind.ID == errorline.UnitFailed:
 		if c.ID == "apiserver-down" || c.ID == "etcd-down" {
 			x.addUnitCheck(c, r.Unit)
 		}
 	case r.Level == errorline.Exit && r.by != logsource.Kubectl && r.by != logsource.Etcdctl:
 		a.Verdict = msg.M("explain.verdict.exits", "cause", c.Title, "program", nameProgram(r), "clause", r.Clause)
-	case r.isCause() && (r.Kind.Cause != "file-missing" || r.Level == errorline.Plain), r.Kind.Name == "bootstrap", r.Kind.Precise: // A healthy kubelet misses files too.
+	case r.isCause() && (r.Kind.Cause != "file-missing" || r.Level == errorline.Plain), r.Kind.ID == "bootstrap", r.Kind.Precise: // A healthy kubelet misses files too.
 		own := x.describeReading(r)
 		a.Verdict, c.Do = msg.M("explain.verdict.beside", "cause", c.Title, "error", own.Title), append(own.Do, c.Do...)
 		if !slices.ContainsFunc(c.Evidence, r.evidence.IsAt) {
@@ -163,7 +163,7 @@ func (x *writer) sharpen(a *Answer, list []reading) {
 	// etcd only warns of a certificate that it rejects.
 	namesFault := func(r reading) bool { return r.isCause() || r.Kind.Cause == c.ID }
 	at := slices.IndexFunc(list, func(r reading) bool {
-		return slices.ContainsFunc(c.Evidence, r.evidence.IsAt) && r.Kind != errorline.UnitFailed && (r.Level >= errorline.Plain || namesFault(r))
+		return slices.ContainsFunc(c.Evidence, r.evidence.IsAt) && r.Kind.ID != errorline.UnitFailed && (r.Level >= errorline.Plain || namesFault(r))
 	})
 	if at < 0 {
 		return
@@ -203,7 +203,7 @@ func (x *writer) leadWith(a *Answer, r reading) {
 		inheritUnknown(&c, old, r)
 	}
 	if c.Symptom && len(c.Commands) == 0 && !x.heard(logsource.Etcd) && x.platform.HasNodeTools() {
-		x.setCommands(&c, kuberules.AffectedNode, "", []string{readNodeJournal})
+		x.setCommands(&c, logrules.AffectedNode, "", []string{readNodeJournal})
 	}
 	rest := slices.DeleteFunc(a.Causes, func(o etcdops.Cause) bool { return o.ID == "unknown" || o.ID == c.ID })
 	for i := range rest {
@@ -213,7 +213,7 @@ func (x *writer) leadWith(a *Answer, r reading) {
 	}
 	a.Causes, a.Unexplained = append([]etcdops.Cause{c}, rest...), slices.DeleteFunc(a.Unexplained, r.evidence.IsAt)
 	switch a.Remedy = logrules.UnsafeToAct; {
-	case r.Kind == errorline.UnitFailed:
+	case r.Kind.ID == errorline.UnitFailed:
 		a.Verdict, a.Why = msg.M("explain.verdict.symptom", "cause", c.Title), msg.M("explain.why.symptom")
 	case c.Symptom:
 		a.Verdict, a.Why = msg.M("explain.verdict.error", "cause", c.Title), msg.M("explain.why.symptom")
@@ -253,22 +253,22 @@ func (x *writer) describeReading(r reading) etcdops.Cause {
 	text := func(id string) msg.Msg {
 		return msg.M(id, "program", nameProgram(r), "object", r.Object, "exits", r.Level == errorline.Exit)
 	}
-	kind, place := "explain.failure."+r.Kind.Name, kuberules.AffectedNode
+	kind, place := "explain.failure."+r.Kind.ID, logrules.AffectedNode
 	c := etcdops.Cause{
 		ID: "unknown", Confidence: etcdops.Possible, Symptom: true, Evidence: []etcdops.Evidence{r.evidence},
 		Title: msg.M("explain.failure.title", "what", text(kind+".title"), "clause", r.Clause),
 		Why:   text("explain.failure.why"), Do: []msg.Msg{text(kind + ".do")}, DoNot: []msg.Msg{msg.M("diagnosis.dont.destroy-on-suspicion")},
 	}
-	if r.Kind == errorline.Other && r.Subject != nil {
+	if r.Kind.ID == errorline.Other && r.Subject != nil {
 		c.Do[0] = adviseOn(r.Subject)
 	}
 	switch {
 	case r.isCause():
 		c.ID, c.Symptom = r.Kind.Cause, false
-	case r.Kind == errorline.UnitFailed:
+	case r.Kind.ID == errorline.UnitFailed:
 		c.ID, c.Title, c.Why = cmp.Or(downCauses[r.Unit], c.ID), text(kind+".title"), text(kind+".why")
 	case r.Kind.OfCluster:
-		c.Why, place = msg.M("explain.failure.why.cluster"), kuberules.EachNode
+		c.Why, place = msg.M("explain.failure.why.cluster"), logrules.EachNode
 	case x.heardOnlyOthers() && !r.Kind.Precise && !strings.Contains(r.Clause, "etcd"):
 		c.Why = msg.M("explain.why.not-etcd")
 	}
@@ -284,14 +284,14 @@ func (x *writer) describeReading(r reading) etcdops.Cause {
 }
 
 func (r reading) isOfExternalEtcd() bool {
-	return r.Kind == errorline.Other && r.Subject != nil && r.Subject.Name == "external"
+	return r.Kind.ID == errorline.Other && r.Subject != nil && r.Subject.ID == "external"
 }
 
 // listChecks returns the commands that follow up an error line. RKE's nodes lack crictl, but have a shell.
 func (x *input) listChecks(r reading) []string {
 	commands := x.listSubjectChecks(r)
-	if r.Kind.Check != "" && (x.platform.HasNodeTools() || x.platform == kuberules.RKE && !needsPods.MatchString(r.Kind.Check)) {
-		commands = x.platform.Expand([]string{r.Kind.Check}, map[string]string{"object": r.Object})
+	if check := r.Kind.Checks(); check != nil && (x.platform.HasNodeTools() || x.platform == logplatform.RKE && !needsPods.MatchString(check[0])) {
+		commands = x.platform.Expand(check, map[string]string{"object": r.Object})
 	}
 	if !r.Kind.Precise || len(commands) == 0 {
 		commands = append(commands, x.inspectProgram(r)...)
@@ -314,7 +314,7 @@ func (x *writer) describeNoError(a *Answer) {
 		c.Do = append(c.Do, msg.M("explain.no-error.kubeadm"))
 		commands = append(commands, "journalctl -u kubelet -n 200 --no-pager | novatui explain")
 	}
-	x.setCommands(c, kuberules.AffectedNode, "", commands)
+	x.setCommands(c, logrules.AffectedNode, "", commands)
 	if x.heard(logsource.Kubeadm) || slices.ContainsFunc(x.said, (*said).endsInStart) {
 		a.Verdict = msg.M("explain.verdict.no-error")
 	}

@@ -7,13 +7,14 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/errorline"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
+	"github.com/novatui/novatui/etcdops/logs/logplatform"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 )
 
 func TestEveryKindOfFailureHasItsWords(t *testing.T) {
 	t.Parallel()
-	x := &writer{newRanker(&input{platform: kuberules.Unknown})}
-	for _, kind := range errorline.Kinds {
+	x := &writer{newRanker(&input{platform: logplatform.Unknown})}
+	for _, kind := range logrules.For(logrules.Errors).List {
 		c := x.describeReading(reading{Failure: errorline.Failure{Kind: kind, Level: errorline.Exit, Object: "/oak", Clause: "oak"}})
 		hasWords(t, Answer{Verdict: c.Title, Why: c.Why, Causes: []etcdops.Cause{c}})
 	}

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 )
@@ -35,36 +34,36 @@ func (s *said) listFatal() (list []fatalLine) {
 }
 
 // listOpenFatal returns the fatal lines of a source that neither etcd's rules nor the given findings have used.
-func (x *ranker) listOpenFatal(text int, others []kuberules.Finding) []fatalLine {
+func (x *ranker) listOpenFatal(text int, others []logrules.Finding) []fatalLine {
 	s := x.said[text]
 	return slices.DeleteFunc(s.listFatal(), func(line fatalLine) bool {
 		return slices.ContainsFunc(x.findings, func(f finding) bool { return f.text == s && x.cause(f.cause) != nil && f.uses(line) }) ||
-			slices.ContainsFunc(others, func(f kuberules.Finding) bool { return usesLine(f, text, line) })
+			slices.ContainsFunc(others, func(f logrules.Finding) bool { return usesLine(f, text, line) })
 	})
 }
 
 // uses reports whether a finding accounts for a fatal line. The Go runtime names the signal on the next line.
 func (f finding) uses(line fatalLine) bool {
 	// Such a rule says why the run crashed, whatever its last words were.
-	if f.rule != nil && f.rule.Last && f.rule.Compare != "" && len(f.rule.With) > 0 && line.speaker == logsource.Etcd && f.hits[0].First < line.first {
+	if f.rule != nil && f.rule.Last && f.rule.Compare != "" && len(f.rule.With) > 0 && line.speaker == logsource.Etcd && f.hits[0].First.Line < line.first {
 		return true
 	}
 	if f.rule != nil && f.rule.Last && !f.symptom || f.cause == "bus-error" {
 		line.last++
 	}
-	return slices.ContainsFunc(f.hits, func(h *logrules.Hit) bool { return line.covers(h.First) || line.covers(h.Last) })
+	return slices.ContainsFunc(f.hits, func(h *logrules.Hit) bool { return line.covers(h.First.Line) || line.covers(h.Last.Line) })
 }
 
 // usesLine reports whether a finding accounts for a fatal line. A symptom does so only by quoting it.
-func usesLine(f kuberules.Finding, text int, line fatalLine) bool {
-	return slices.ContainsFunc(f.Evidence, func(e kuberules.Evidence) bool {
+func usesLine(f logrules.Finding, text int, line fatalLine) bool {
+	return slices.ContainsFunc(f.Evidence, func(e *logrules.Hit) bool {
 		return e.First.Text == text && line.covers(e.First.Line) || !f.Symptom && e.Last.Text == text && line.covers(e.Last.Line)
 	})
 }
 
 // selectKubeFindings keeps a fallback only for a fatal line that etcd's rules have left open.
 func (x *ranker) selectKubeFindings() {
-	x.kubeFindings = slices.DeleteFunc(x.matchKubeRules(isCurrent), func(f kuberules.Finding) bool {
+	x.kubeFindings = slices.DeleteFunc(x.matchKubeRules(isCurrent), func(f logrules.Finding) bool {
 		text := f.Evidence[0].Last.Text
 		if last := (line{x.said[text].Entries[f.Evidence[0].Last.Line-1], x.said[text]}); f.Cause == "unknown" && last.isSurvived() {
 			return true
@@ -78,13 +77,13 @@ func (x *ranker) addUnexplainedExit() {
 	if slices.ContainsFunc(x.causes, func(c weighed) bool { return c.sure != etcdops.Possible && !c.symptom && c.id != "healthy" }) {
 		return
 	}
-	roots := slices.DeleteFunc(slices.Clone(x.kubeFindings), func(f kuberules.Finding) bool { return f.Symptom })
+	roots := slices.DeleteFunc(slices.Clone(x.kubeFindings), func(f logrules.Finding) bool { return f.Symptom })
 	for i, s := range x.said {
 		for _, line := range x.listOpenFatal(i, roots) {
 			if line.speaker == logsource.Etcd && s.source == logrules.Log {
 				x.add(finding{
 					cause: "unknown", variant: "exits", sure: etcdops.Likely, symptom: true,
-					evidence: s.quote(line.first), text: s, hits: []*logrules.Hit{{First: line.first}},
+					evidence: s.quote(line.first), text: s, hits: []*logrules.Hit{{First: logrules.Position{Line: line.first}}},
 				})
 			}
 		}
@@ -92,7 +91,7 @@ func (x *ranker) addUnexplainedExit() {
 }
 
 // listUnexplained returns the fatal lines that an answer does not show otherwise.
-func (x *writer) listUnexplained(causes []etcdops.Cause, shown []kuberules.Finding) []etcdops.Evidence {
+func (x *writer) listUnexplained(causes []etcdops.Cause, shown []logrules.Finding) []etcdops.Evidence {
 	var list []etcdops.Evidence
 	for i, s := range x.said {
 		for _, line := range x.listOpenFatal(i, shown) {

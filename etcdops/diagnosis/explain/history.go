@@ -7,7 +7,6 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logread"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 )
@@ -90,7 +89,7 @@ func (x *writer) listPastOfEtcd() (faults []pastFault) {
 					byRule[f.Rule], faults = len(faults), append(faults, pastFault{cause: c, of: s})
 				}
 				for _, h := range f.Hits {
-					faults[byRule[f.Rule]].entries = append(faults[byRule[f.Rule]].entries, s.Entries[h.First-1])
+					faults[byRule[f.Rule]].entries = append(faults[byRule[f.Rule]].entries, s.Entries[h.First.Line-1])
 				}
 			}
 		}
@@ -110,14 +109,14 @@ func (x *writer) listPastOfOthers() (faults []pastFault) {
 }
 
 // matchKubeRules applies the rules for the programs around etcd to the lines that counts accepts.
-func (x *input) matchKubeRules(counts func(*logread.Entry) bool) []kuberules.Finding {
-	m := kuberules.NewMatcher()
+func (x *input) matchKubeRules(counts func(*logread.Entry) bool) []logrules.Finding {
+	m := logrules.For(logrules.Kubernetes).NewMatcher(logrules.KeepFirst, nil)
 	for i, s := range x.said {
 		if s.source == logrules.Log || s.source == logrules.Etcdctl {
 			s.ShowTo(m, i, func(e *logread.Entry) bool { return counts(e) && !(line{e, s}).isUserDenied() })
 		}
 	}
-	return m.Findings()
+	return m.Best()
 }
 
 // listOccurrences groups the lines of a fault by their ends.

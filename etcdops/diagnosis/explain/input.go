@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logfacts"
+	"github.com/novatui/novatui/etcdops/logs/logplatform"
 	"github.com/novatui/novatui/etcdops/logs/logread"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
@@ -29,7 +29,7 @@ type input struct {
 	speakers []Speaker
 	isCut    bool // a pager has cut lines
 
-	platform  kuberules.Platform
+	platform  logplatform.Platform
 	assumed   bool // the platform may as well be RKE2
 	staticPod bool // etcd's log was taken from a pod
 	etcdUnit  bool // etcd is a unit of systemd
@@ -59,7 +59,7 @@ const (
 
 // newInput derives from the sources what needs no rule.
 func newInput(in Input, sources []*said, all logread.Text) *input {
-	x := &input{in: in, said: sources, isCut: all.IsCut, platform: kuberules.Unknown}
+	x := &input{in: in, said: sources, isCut: all.IsCut, platform: logplatform.Unknown}
 	for _, s := range sources {
 		x.addSource(s)
 	}

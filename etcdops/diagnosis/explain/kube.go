@@ -7,7 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
+	"github.com/novatui/novatui/etcdops/logs/logplatform"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 )
@@ -17,7 +17,7 @@ const maxSymptoms = 2
 
 // mergeKube weighs the findings about the programs around etcd against etcd's own causes, and drops misreadings. It
 // returns the findings that come before etcd's causes and those that come after.
-func (x *ranker) mergeKube(roots, symptoms []kuberules.Finding) (before, after []kuberules.Finding) {
+func (x *ranker) mergeKube(roots, symptoms []logrules.Finding) (before, after []logrules.Finding) {
 	if len(roots) == 0 {
 		if len(symptoms) == 0 || !x.causes[0].yieldsTo(symptoms[0]) {
 			return nil, nil
@@ -26,7 +26,7 @@ func (x *ranker) mergeKube(roots, symptoms []kuberules.Finding) (before, after [
 		return symptoms[:min(len(symptoms), maxSymptoms)], nil
 	}
 	x.causes = slices.DeleteFunc(x.causes, func(c weighed) bool {
-		return c.isVague() || !c.isProved() && slices.ContainsFunc(roots, func(f kuberules.Finding) bool {
+		return c.isVague() || !c.isProved() && slices.ContainsFunc(roots, func(f logrules.Finding) bool {
 			return f.Cause == c.id || overrules(f, c)
 		})
 	})
@@ -37,7 +37,7 @@ func (x *ranker) mergeKube(roots, symptoms []kuberules.Finding) (before, after [
 }
 
 // splitFindings returns the findings that apply: the causes, and the symptoms.
-func (x *ranker) splitFindings() (roots, symptoms []kuberules.Finding) {
+func (x *ranker) splitFindings() (roots, symptoms []logrules.Finding) {
 	for _, f := range x.kubeFindings {
 		own := x.cause(f.Cause)
 		switch {
@@ -64,7 +64,7 @@ func (c weighed) isFromEtcd() bool {
 }
 
 // yieldsTo reports whether a symptom is a better answer than a cause.
-func (c weighed) yieldsTo(symptom kuberules.Finding) bool {
+func (c weighed) yieldsTo(symptom logrules.Finding) bool {
 	return c.isVague() || c.sure == etcdops.Possible && !c.isFromEtcd() && overrules(symptom, c) ||
 		c.id == "quorum-lost" && c.variant == "client" && symptom.ID == "etcd-down" ||
 		c.symptom && slices.Contains(listConsequences(symptom), c.id)
@@ -79,12 +79,12 @@ func (c weighed) isVague() bool {
 }
 
 // overrules reports whether a cause of etcd is a misreading of a finding. A suspicion overrules only suspicions.
-func overrules(f kuberules.Finding, c weighed) bool {
+func overrules(f logrules.Finding, c weighed) bool {
 	return slices.Contains(f.Overrules, c.id) && (f.Confidence != etcdops.Possible || c.sure == etcdops.Possible)
 }
 
 // outranks reports whether a cause of etcd is named before a finding.
-func (x *ranker) outranks(c weighed, f kuberules.Finding) bool {
+func (x *ranker) outranks(c weighed, f logrules.Finding) bool {
 	if overrules(f, c) || (c.id == "quorum-lost" || c.symptom) && f.Confidence != etcdops.Possible {
 		return false
 	}
@@ -92,15 +92,15 @@ func (x *ranker) outranks(c weighed, f kuberules.Finding) bool {
 }
 
 // settlePlatform takes K3s for the platform where only the messages that it shares with RKE2 tell.
-func (x *input) settlePlatform(findings []kuberules.Finding) {
-	rancher := x.heard(logsource.K3s) || slices.ContainsFunc(findings, func(f kuberules.Finding) bool { return f.Rancher })
+func (x *input) settlePlatform(findings []logrules.Finding) {
+	rancher := x.heard(logsource.K3s) || slices.ContainsFunc(findings, func(f logrules.Finding) bool { return f.Rancher })
 	switch {
 	case x.heard(logsource.RKE2):
-		x.platform = kuberules.RKE2
+		x.platform = logplatform.RKE2
 	case rancher && !x.platform.IsRancher():
-		x.platform, x.assumed = kuberules.K3s, true
-	case x.platform == kuberules.Unknown && x.heard(logsource.Kubeadm):
-		x.platform = kuberules.Kubeadm
+		x.platform, x.assumed = logplatform.K3s, true
+	case x.platform == logplatform.Unknown && x.heard(logsource.Kubeadm):
+		x.platform = logplatform.Kubeadm
 	}
 }
 
@@ -116,7 +116,7 @@ func (x *writer) platformText(id string, values map[string]string) msg.Msg {
 }
 
 // describeFinding gives a finding its texts and commands.
-func (x *writer) describeFinding(f kuberules.Finding) etcdops.Cause {
+func (x *writer) describeFinding(f logrules.Finding) etcdops.Cause {
 	text := func(parts ...string) msg.Msg {
 		for _, part := range parts {
 			if id := "explain.kube." + strings.ReplaceAll(f.ID, "/", ".") + "." + part; msg.Known(id) {
@@ -144,26 +144,26 @@ func (x *writer) describeFinding(f kuberules.Finding) etcdops.Cause {
 		if e.Last.Text == e.First.Text {
 			shown = x.said[e.First.Text].quoteSeries(e.First.Line, e.Last.Line, e.Count)
 		}
-		c.Evidence, host = append(c.Evidence, shown), cmp.Or(host, e.Host)
+		c.Evidence, host = append(c.Evidence, shown), cmp.Or(host, e.Line.By.Host)
 	}
 	x.setCommands(&c, f.On, host, f.CommandsOn(x.platform, x.addUnitMacros(f.Values)))
-	if f.Symptom && !x.platform.IsRancher() && x.platform != kuberules.Kops && x.platform.HasNodeTools() {
+	if f.Symptom && !x.platform.IsRancher() && x.platform != logplatform.Kops && x.platform.HasNodeTools() {
 		c.Do = append(c.Do, msg.M("explain.do.diagnose"))
 	}
 	return c
 }
 
 // setCommands sets the commands of a cause and says where they run.
-func (x *writer) setCommands(c *etcdops.Cause, place kuberules.Place, host string, lines []string) {
+func (x *writer) setCommands(c *etcdops.Cause, place logrules.Place, host string, lines []string) {
 	if len(lines) == 0 {
 		return
 	}
 	c.Commands = nil
-	if place != kuberules.Client && (x.platform == kuberules.Talos || x.platform == kuberules.Bitnami) {
-		place = kuberules.Place(x.platform) // They are managed through an API, not in a shell on the node.
+	if place != logrules.Client && (x.platform == logplatform.Talos || x.platform == logplatform.Bitnami) {
+		place = logrules.Place(x.platform) // They are managed through an API, not in a shell on the node.
 	}
 	c.CommandsOn = msg.M("explain.on." + string(place))
-	if place != kuberules.AffectedNode || !kuberules.IsPlainWord(host) {
+	if place != logrules.AffectedNode || !logrules.IsPlainWord(host) {
 		host = ""
 	} else {
 		c.CommandsOn = msg.M("advice.on-node", "node", host)
@@ -174,7 +174,7 @@ func (x *writer) setCommands(c *etcdops.Cause, place kuberules.Place, host strin
 }
 
 // answerFinding returns the remedy and the headline for a finding that comes first.
-func (x *writer) answerFinding(f kuberules.Finding) Answer {
+func (x *writer) answerFinding(f logrules.Finding) Answer {
 	title := x.describeFinding(f).Title
 	out := Answer{Remedy: f.Remedy, Why: msg.M("explain.why.steps")}
 	remedy := msg.M("explain.remedy.steps")

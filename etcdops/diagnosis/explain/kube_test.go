@@ -10,7 +10,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
+	"github.com/novatui/novatui/etcdops/logs/logplatform"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 )
 
 // longText is a size from which an input is streamed, and not mended as a paste.
@@ -90,7 +91,7 @@ func TestPastes(t *testing.T) {
 			if !strings.Contains(p.text, "2380: connect: no route") {
 				forbidden = append(forbidden, "network partition")
 			}
-			if kuberules.Platform(a.Platform).IsRancher() {
+			if logplatform.Platform(a.Platform).IsRancher() {
 				forbidden = append(forbidden, "novatui plan", "novatui diagnose", "kubeadm")
 			}
 			for _, s := range forbidden {
@@ -137,17 +138,16 @@ func TestKubeRulesAreComplete(t *testing.T) {
 		values[name] = "value"
 	}
 	var script strings.Builder
-	for _, platform := range []kuberules.Platform{
-		kuberules.Unknown, kuberules.Kubeadm, kuberules.K3s, kuberules.RKE2, kuberules.OpenShift, kuberules.Talos, kuberules.K0s, kuberules.RKE,
-		kuberules.MicroK8s, kuberules.Bitnami, kuberules.Kops,
+	for _, platform := range []logplatform.Platform{
+		logplatform.Unknown, logplatform.Kubeadm, logplatform.K3s, logplatform.RKE2, logplatform.OpenShift, logplatform.Talos, logplatform.K0s, logplatform.RKE,
+		logplatform.MicroK8s, logplatform.Bitnami, logplatform.Kops,
 	} {
 		x := &writer{newRanker(&input{platform: platform})}
-		for i := range kuberules.Known().List {
-			rule := &kuberules.Known().List[i]
+		for _, rule := range logrules.For(logrules.Kubernetes).List {
 			if rule.Rancher && !platform.IsRancher() {
 				continue
 			}
-			f := kuberules.Finding{Rule: rule, Values: values}
+			f := logrules.Finding{Rule: rule, Confidence: rule.Confidence, Values: values}
 			a := x.answerFinding(f)
 			a.Causes = []etcdops.Cause{x.describeFinding(f)}
 			c := a.Causes[0]

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/errorline"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 )
 
 // addLeftovers names an error that an open answer has passed over, because it may be the one that matters.
@@ -23,7 +24,7 @@ func (x *writer) addLeftovers(a *Answer) {
 	case c.Confidence == etcdops.Possible && c.Title.ID == "explain.failure.title":
 		list := x.readFailures()
 		for _, r := range list {
-			if r.Kind != list[0].Kind && (r.isSpecific() || r.Kind.Name == "handshake" || r.Kind.Name == "closed") && x.addSecondError(a, r) {
+			if r.Kind != list[0].Kind && (r.isSpecific() || r.Kind.ID == "handshake" || r.Kind.ID == "closed") && x.addSecondError(a, r) {
 				return
 			}
 		}
@@ -41,7 +42,7 @@ func (x *writer) addHiddenCause(a *Answer) {
 
 // isSpecific reports whether a line names a fault of its own. A healthy kubelet misses files too.
 func (r reading) isSpecific() bool {
-	if r.Kind == errorline.Other {
+	if r.Kind.ID == errorline.Other {
 		return r.Subject != nil && (r.Level >= errorline.Plain && !r.isOfTool() || r.Level == errorline.Error && r.Program == "etcd")
 	}
 	return r.isCause() && (r.Kind.Cause != "file-missing" || r.Level >= errorline.Plain)
@@ -82,8 +83,8 @@ func (x *ranker) matchesOnlyWrapper(cause, clause, inner string) (found bool) {
 		if f.Cause != cause {
 			continue
 		}
-		for _, phrase := range strings.FieldsFunc(strings.Join(f.Match, "|"), func(r rune) bool { return r == '|' || r == '&' }) {
-			phrase = strings.ToLower(strings.TrimSpace(phrase))
+		for _, phrase := range f.Phrases() {
+			phrase = strings.TrimSpace(phrase)
 			at := strings.Index(clause, phrase)
 			if at >= 0 && at+len(phrase) > len(clause)-len(inner) {
 				return false
@@ -94,14 +95,14 @@ func (x *ranker) matchesOnlyWrapper(cause, clause, inner string) (found bool) {
 	return found
 }
 
-func adviseOn(s *errorline.Subject) msg.Msg { return msg.M("explain.subject." + s.Name + ".do") }
+func adviseOn(s *logrules.Rule) msg.Msg { return msg.M("explain.subject." + s.ID + ".do") }
 
 // listSubjectChecks returns the commands for the subject of an error. An etcd that has exited answers no query.
 func (x *input) listSubjectChecks(r reading) []string {
-	if r.Kind != errorline.Other || r.Subject == nil {
+	if r.Kind.ID != errorline.Other || r.Subject == nil {
 		return nil
 	}
-	return x.expandEach(slices.DeleteFunc(slices.Clone(r.Subject.Checks), func(check string) bool {
+	return x.expandEach(slices.DeleteFunc(r.Subject.Checks(), func(check string) bool {
 		if strings.HasPrefix(check, "{etcdctl}") {
 			return r.Level == errorline.Exit
 		}

@@ -4,13 +4,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/novatui/novatui/etcdops/logs/errorline"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 )
 
 func TestEverySubjectHasItsWords(t *testing.T) {
 	t.Parallel()
 	a := explainPaste(t, "etcdserver: no leader")
-	for _, s := range errorline.Subjects {
+	for _, s := range logrules.For(logrules.Subjects).List {
 		a.Causes[0].Do = append(a.Causes[0].Do, adviseOn(s))
 	}
 	hasWords(t, a)

@@ -9,7 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis/fixeffect"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
+	"github.com/novatui/novatui/etcdops/logs/logplatform"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 )
@@ -63,20 +63,20 @@ var kubeadmSteps = map[string]step{
 func (x *writer) adaptToPlatform(c *etcdops.Cause, remedy logrules.Remedy) {
 	x.extendAdvice(c, remedy)
 	var steps map[string]step
-	kubeadm := x.platform == kuberules.Kubeadm || x.platform == kuberules.Unknown && x.staticPod
+	kubeadm := x.platform == logplatform.Kubeadm || x.platform == logplatform.Unknown && x.staticPod
 	switch {
 	case x.platform.IsRancher():
 		steps = rancherSteps
 		if x.rules.Causes[c.ID].Data || c.ID == "quorum-lost" {
 			c.DoNot = append(c.DoNot, x.platformText("explain.rancher.dont-db", nil))
 		}
-	case x.platform == kuberules.Talos:
+	case x.platform == logplatform.Talos:
 		steps = map[string]step{"diagnosis.do.compact-defrag-disarm": {texts: []string{"explain.do.talos-defrag"}}}
-	case !x.platform.HasNodeTools() || x.platform == kuberules.Kops:
+	case !x.platform.HasNodeTools() || x.platform == logplatform.Kops:
 		steps = map[string]step{"diagnosis.do.compact-defrag-disarm": {texts: []string{"explain.do.etcdctl-defrag"}}, "explain.do.diagnose": {}}
 	case kubeadm && c.ID == "cert-expired":
 		c.Do = []msg.Msg{msg.M("explain.do.kubeadm-renew")}
-		x.setCommands(c, kuberules.EachNode, "", kuberules.Known().Rule("kube-cert-expired").CommandsOn(x.platform, nil))
+		x.setCommands(c, logrules.EachNode, "", logrules.For(logrules.Kubernetes).Rule("kube-cert-expired").CommandsOn(x.platform, nil))
 	case kubeadm && !x.heard(logsource.Systemd):
 		steps = kubeadmSteps
 	}
@@ -104,16 +104,16 @@ func (x *writer) replaceSteps(c *etcdops.Cause, steps map[string]step) {
 		commands = append(commands, s.commands...)
 	}
 	c.Do = do
-	x.setCommands(c, kuberules.AffectedNode, "", x.platform.Expand(slices.Compact(commands), nil))
+	x.setCommands(c, logrules.AffectedNode, "", x.platform.Expand(slices.Compact(commands), nil))
 }
 
 // addMemberChecks gives commands to a cause that lies with another member.
 func (x *writer) addMemberChecks(c *etcdops.Cause, remedy logrules.Remedy) {
 	if len(c.Commands) == 0 && remedy == logrules.UnsafeToAct && x.rules.Causes[c.ID].Data && x.members != 1 {
-		x.setCommands(c, kuberules.HealthyNode, "", x.expandEach(showMembers))
+		x.setCommands(c, logrules.HealthyNode, "", x.expandEach(showMembers))
 	}
 	if len(c.Commands) == 0 && !c.Symptom && x.in.Members == Unknown {
-		x.setCommands(c, kuberules.ControlPlane, "", x.platform.Expand(memberChecks[c.ID], x.addUnitMacros(nil)))
+		x.setCommands(c, logrules.ControlPlane, "", x.platform.Expand(memberChecks[c.ID], x.addUnitMacros(nil)))
 	}
 }
 
@@ -127,7 +127,7 @@ func (x *writer) addServingSecret(c *etcdops.Cause) {
 // addPortCheck shows who holds a port: until it is free, a restart fails the same way.
 func (x *writer) addPortCheck(c *etcdops.Cause) {
 	if c.ID == "port-in-use" && x.platform.HasNodeTools() {
-		x.setCommands(c, kuberules.AffectedNode, "", []string{"ss -ltnp"})
+		x.setCommands(c, logrules.AffectedNode, "", []string{"ss -ltnp"})
 	}
 }
 
@@ -168,17 +168,17 @@ func (x *writer) extendAdvice(c *etcdops.Cause, remedy logrules.Remedy) {
 }
 
 func (x *input) mayRunInPod() bool {
-	return x.heard(logsource.Kubelet) || !x.heard(logsource.Systemd) && x.platform != kuberules.K3s
+	return x.heard(logsource.Kubelet) || !x.heard(logsource.Systemd) && x.platform != logplatform.K3s
 }
 
 // addLookalikes names the other faults that leave the same lines as a cause.
 func (x *writer) addLookalikes(c *etcdops.Cause) {
 	switch {
-	case c.ID == "stopped-by-supervisor" && c.Symptom && x.mayRunInPod() && x.platform != kuberules.Bitnami:
+	case c.ID == "stopped-by-supervisor" && c.Symptom && x.mayRunInPod() && x.platform != logplatform.Bitnami:
 		c.Do = append(c.Do, msg.M("explain.do.who-stops"))
 	case c.ID == "data-inconsistent" && c.Confidence != etcdops.Certain:
 		c.Do = slices.Insert(c.Do, 0, msg.M("explain.do.find-diverged"))
-	case c.ID == "dns" && (x.platform == kuberules.Bitnami || strings.Contains(c.Evidence[0].Text, ".svc")):
+	case c.ID == "dns" && (x.platform == logplatform.Bitnami || strings.Contains(c.Evidence[0].Text, ".svc")):
 		c.Do = slices.Insert(c.Do, 0, msg.M("explain.do.pod-names"))
 	case (c.ID == "peer-down" || c.ID == "network-partition") && x.cause("quorum-lost") != nil && x.quorum() != quorumHolds:
 		c.Do = append(c.Do, msg.M("explain.do.peers-off"), msg.M("explain.do.peers-gone"))
@@ -201,7 +201,7 @@ func (x *writer) addPlatformNotes(c *etcdops.Cause) {
 	switch {
 	case x.runsAsUnit() && runs("etcdctl "):
 		c.Do = append(c.Do, msg.M("explain.do.etcdctl-flags"))
-	case (runs("crictl") || runs("kubeadm") || runs("/etc/kubernetes/")) && x.platform == kuberules.Unknown && !x.runsAsUnit() && c.CommandsOn.ID != "explain.on.client":
+	case (runs("crictl") || runs("kubeadm") || runs("/etc/kubernetes/")) && x.platform == logplatform.Unknown && !x.runsAsUnit() && c.CommandsOn.ID != "explain.on.client":
 		c.Do = append(c.Do, msg.M("explain.do.assumed-kubeadm"))
 	}
 	if id := "explain.renew." + string(x.platform); (c.ID == "cert-expired" || c.ID == "kube-cert-expired") && msg.Known(id) {
@@ -240,17 +240,17 @@ func (x *writer) addNextCommand(c *etcdops.Cause) {
 	switch {
 	case c.ID == "stopped-by-supervisor" && x.platform.HasNodeTools():
 		commands = []string{"journalctl -n 2000 --no-pager | grep -iE 'etcd|sandbox|shutdown' | novatui explain"}
-	case c.ID == "stopped-by-supervisor" && x.platform == kuberules.Bitnami:
+	case c.ID == "stopped-by-supervisor" && x.platform == logplatform.Bitnami:
 		commands = []string{"kubectl get events --sort-by .lastTimestamp | grep etcd", readEtcdLog}
 	case c.ID == "quorum-lost", c.ID == "slow-disk", c.ID == "network-partition":
 		commands = []string{"{etcdctl} endpoint status -w table", readEtcdLog}
 	}
-	place, lines := kuberules.AffectedNode, x.expandEach(commands)
+	place, lines := logrules.AffectedNode, x.expandEach(commands)
 	if len(lines) == 0 || c.ID == "bus-error" && !x.platform.HasNodeTools() {
 		lines = x.platform.Expand([]string{readEtcdLog}, x.addUnitMacros(nil))
 	}
 	if c.ID == "quorum-lost" || c.ID == "network-partition" {
-		place = kuberules.EachNode // The reason is in the log of a member that is missing.
+		place = logrules.EachNode // The reason is in the log of a member that is missing.
 	}
 	x.setCommands(c, place, "", lines)
 }

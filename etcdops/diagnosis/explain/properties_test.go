@@ -12,7 +12,6 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis/fixeffect"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/internal/text/substring"
 	"github.com/novatui/novatui/test/testkit/labtest"
@@ -131,7 +130,7 @@ func TestSymptomsNeverHideACause(t *testing.T) {
 		alone := explainPaste(t, p.text)
 		head := alone.Causes[0]
 		// A mistake of a client explains no outage, and so yields.
-		isMistake := slices.ContainsFunc(kuberules.Known().List, func(r kuberules.Rule) bool {
+		isMistake := slices.ContainsFunc(logrules.For(logrules.Kubernetes).List, func(r *logrules.Rule) bool {
 			return (r.Mistake || len(r.Unless) > 0) && strings.HasPrefix(r.ID, head.ID)
 		})
 		if head.Symptom || head.ID == "healthy" || head.ID == "unknown" || isMistake || strings.Contains(p.text, "pod=") {
@@ -148,7 +147,7 @@ func TestSymptomsNeverHideACause(t *testing.T) {
 func TestNoCommandRemovesOrReplaces(t *testing.T) {
 	t.Parallel()
 	var commands []string
-	for _, r := range kuberules.Known().List {
+	for _, r := range logrules.For(logrules.Kubernetes).List {
 		for _, lines := range r.Commands {
 			commands = append(commands, lines...)
 		}

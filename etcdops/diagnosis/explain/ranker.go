@@ -5,17 +5,16 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 )
 
 // ranker finds the causes in an input, and their order. It knows no texts.
 type ranker struct {
 	*input
-	rules        *logrules.Rules
+	rules        *logrules.Catalog
 	findings     []finding
 	causes       []weighed
-	kubeFindings []kuberules.Finding
+	kubeFindings []logrules.Finding
 }
 
 func newRanker(x *input) *ranker { return &ranker{input: x, rules: logrules.Known()} }

@@ -8,7 +8,6 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/errorline"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 	"github.com/novatui/novatui/internal/text/substring"
@@ -87,13 +86,13 @@ func (x *writer) findRival(a *Answer, errs []reading) (rival, bool) {
 	for _, c := range a.Causes[1:] {
 		if x.competes(c, head) {
 			by := logsource.Speaker(c.Evidence[0].Speaker)
-			return rival{c.Title, reading{Failure: errorline.Failure{Kind: errorline.Other, Program: string(by)}, by: by}}, true
+			return rival{c.Title, reading{Failure: errorline.Failure{Kind: logrules.For(logrules.Errors).Rule(errorline.Other), Program: string(by)}, by: by}}, true
 		}
 	}
 	for _, r := range errs {
 		isOpen := r.Level == errorline.Exit && !r.Kind.Follows() && !x.accountsFor(head, r.Kind.Cause) && slices.ContainsFunc(a.Unexplained, r.evidence.IsAt)
 		// A certificate is checked only by a server that accepts connections.
-		isClosed := head.ID == "cert-bad" && head.Confidence != etcdops.Certain && r.Kind == errorline.Refused && r.Level >= errorline.Plain
+		isClosed := head.ID == "cert-bad" && head.Confidence != etcdops.Certain && r.Kind.ID == errorline.Refused && r.Level >= errorline.Plain
 		if isOpen || isClosed {
 			return rival{x.describeReading(r).Title, r}, true
 		}
@@ -108,7 +107,7 @@ func (x *ranker) competes(c, head etcdops.Cause) bool {
 		return true // A wrong clock closes no port.
 	case c.Symptom, c.Confidence == etcdops.Possible, c.ExplainedBy.ID != "", c.ID == "unknown", c.ID == "quorum-lost", x.accountsFor(head, c.ID):
 		return false
-	case slices.ContainsFunc(x.kubeFindings, func(f kuberules.Finding) bool { return f.Mistake && f.Cause == c.ID }):
+	case slices.ContainsFunc(x.kubeFindings, func(f logrules.Finding) bool { return f.Mistake && f.Cause == c.ID }):
 		return false
 	case x.isProved(head) && c.Confidence != etcdops.Certain:
 		return false
@@ -123,7 +122,7 @@ var (
 )
 
 // splitMistakes takes the mistakes of the operator's own client out of the roots if something else fails too.
-func (x *writer) splitMistakes(all []kuberules.Finding) (roots, mistakes []kuberules.Finding) {
+func (x *writer) splitMistakes(all []logrules.Finding) (roots, mistakes []logrules.Finding) {
 	var lines []etcdops.Evidence
 	for _, f := range all {
 		if f.Mistake {
@@ -146,8 +145,8 @@ func (x *writer) splitMistakes(all []kuberules.Finding) (roots, mistakes []kuber
 }
 
 // showsOtherFailure reports whether a server or a second client fails on other lines than the given ones.
-func (x *ranker) showsOtherFailure(roots []kuberules.Finding, own []etcdops.Evidence) bool {
-	return slices.ContainsFunc(roots, func(f kuberules.Finding) bool { return !f.Fallback && f.Confidence != etcdops.Possible }) ||
+func (x *ranker) showsOtherFailure(roots []logrules.Finding, own []etcdops.Evidence) bool {
+	return slices.ContainsFunc(roots, func(f logrules.Finding) bool { return !f.Fallback && f.Confidence != etcdops.Possible }) ||
 		slices.ContainsFunc(x.causes, func(c weighed) bool { return c.isFromEtcd() && !c.isVague() && c.sure != etcdops.Possible }) ||
 		slices.ContainsFunc(x.recent, func(l line) bool {
 			return l.Speaker != logsource.Shell && serverFails.MatchString(l.Text) && !defaultTarget.MatchString(l.Text) && !slices.ContainsFunc(own, l.quote().IsAt)

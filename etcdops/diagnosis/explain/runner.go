@@ -7,7 +7,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
+	"github.com/novatui/novatui/etcdops/logs/logplatform"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 	"github.com/novatui/novatui/internal/text/substring"
 )
@@ -39,7 +40,7 @@ func (x *input) findUnit(r reading) string {
 	switch {
 	case r.Unit != "":
 		return r.Unit
-	case x.platform.IsRancher() || x.platform == kuberules.K0s:
+	case x.platform.IsRancher() || x.platform == logplatform.K0s:
 		return x.platform.Macros()["unit"]
 	case r.by == logsource.Kubelet, r.by == logsource.Containerd, r.Program == "etcd" && x.runsAsUnit():
 		return r.Program
@@ -55,11 +56,11 @@ func (x *input) inspectProgram(r reading) []string {
 	switch unit := x.findUnit(r); {
 	case r.Kind.OfCluster:
 		return x.expandEach(append(slices.Clone(showMembers), readEtcdLog))
-	case x.platform == kuberules.Talos && r.by != logsource.Etcd:
+	case x.platform == logplatform.Talos && r.by != logsource.Etcd:
 		return []string{"talosctl services", "talosctl dmesg | tail -n 200"}
-	case r.Kind.Name == "volume" || r.Kind.Name == "unscheduled":
+	case r.Kind.ID == "volume" || r.Kind.ID == "unscheduled":
 		return []string{"kubectl get pvc,pv,storageclass,nodes", "kubectl get events --sort-by .lastTimestamp"}
-	case r.Kind.Name == "operator":
+	case r.Kind.ID == "operator":
 		return []string{"oc get clusteroperators,nodes", "oc get pods -A | grep -vE 'Running|Completed'"}
 	case !x.platform.HasNodeTools():
 		command = "{etcd_log}"
@@ -91,7 +92,7 @@ func (x *input) expandEach(checks []string) (lines []string) {
 func (x *writer) addUnitCheck(c *etcdops.Cause, unit string) {
 	if x.platform.HasNodeTools() {
 		c.Do = slices.Insert(c.Do, 0, msg.M("explain.do.failed-unit", "unit", unit))
-		x.setCommands(c, kuberules.AffectedNode, "", []string{readJournal(unit)})
+		x.setCommands(c, logrules.AffectedNode, "", []string{readJournal(unit)})
 	}
 }
 
@@ -105,12 +106,12 @@ func (x *writer) fitToUnits(c *etcdops.Cause) {
 		unit = "etcd"
 	}
 	c.Do = append(c.Do, msg.M("explain.do.unit-flags", "unit", unit))
-	x.setCommands(c, kuberules.AffectedNode, "", []string{"systemctl cat " + unit, readJournal(unit)})
+	x.setCommands(c, logrules.AffectedNode, "", []string{"systemctl cat " + unit, readJournal(unit)})
 }
 
 func (x *input) listEndpoints(healthy bool) (list []string) {
 	for _, h := range x.facts.Health {
-		if h.IsHealthy == healthy && strings.Contains(h.Endpoint, ":") && kuberules.IsPlainWord(h.Endpoint) && !slices.Contains(list, h.Endpoint) {
+		if h.IsHealthy == healthy && strings.Contains(h.Endpoint, ":") && logrules.IsPlainWord(h.Endpoint) && !slices.Contains(list, h.Endpoint) {
 			list = append(list, h.Endpoint)
 		}
 	}

@@ -28,7 +28,7 @@ func (x *ranker) judge(s *said) {
 			if f.rule.ID == "stopped-by-supervisor/farewell" && x.platform.IsRancher() {
 				continue // K3s and RKE2 stop a temporary etcd at every start.
 			}
-			if f.rule.ID == "host-crash/reboot" && (runs[0].HasFailed || x.in.UnitState == "" && x.failsAfter(s, runs[0], f.hits[0].Last)) {
+			if f.rule.ID == "host-crash/reboot" && (runs[0].HasFailed || x.in.UnitState == "" && x.failsAfter(s, runs[0], f.hits[0].Last.Line)) {
 				continue // A start after the reboot has failed, so another one will not help.
 			}
 			if f.rule.ID == "known-bug/go-panic" && x.hasForeignStack() {
@@ -43,7 +43,7 @@ func (x *ranker) judge(s *said) {
 // failsAfter reports whether a run shows a fault of its own behind a place.
 func (x *ranker) failsAfter(s *said, run *run, place int) bool {
 	return slices.ContainsFunc(x.apply(s, run), func(f finding) bool {
-		return f.cause != "healthy" && f.cause != "host-crash" && f.hits[0].Last > place
+		return f.cause != "healthy" && f.cause != "host-crash" && f.hits[0].Last.Line > place
 	})
 }
 
@@ -96,7 +96,7 @@ func (x *ranker) apply(s *said, run *run) []finding {
 	var list []finding
 	for _, f := range run.said.Findings(known) {
 		h := f.Hits[len(f.Hits)-1] // what began last
-		e := s.quoteSeries(h.First, h.Last, h.Count)
+		e := s.quoteSeries(h.First.Line, h.Last.Line, h.Count)
 		list = append(list, finding{
 			rule: f.Rule, cause: f.Rule.Cause, sure: f.Confidence, variant: f.Variant, evidence: e, remedy: f.Rule.Remedy, peers: f.Peers, repaired: f.Repaired,
 			detail: f.Detail, symptom: f.Rule.Symptom, text: s, hits: f.Hits,

@@ -9,7 +9,6 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/diagnosis/fixeffect"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 )
@@ -76,7 +75,7 @@ func (x *writer) answer() Answer {
 }
 
 // isGeneral reports whether the first cause comes from a rule that covers many different errors.
-func (x *ranker) isGeneral(before []kuberules.Finding) bool {
+func (x *ranker) isGeneral(before []logrules.Finding) bool {
 	if len(before) > 0 {
 		return before[0].Fallback || before[0].General
 	}

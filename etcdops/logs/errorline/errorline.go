@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 	"github.com/novatui/novatui/internal/text/lazyregexp"
 )
@@ -26,9 +26,20 @@ const (
 	Exit
 )
 
+// The IDs of the kinds that code tells apart.
+const (
+	// UnitFailed is systemd's report of an exit, without the reason.
+	UnitFailed = "unit"
+	Refused    = "refused"
+	// Other is the kind of an error that has none of the others.
+	Other  = "other"
+	noTool = "no-tool"
+)
+
 // Failure is what one line says.
 type Failure struct {
-	Kind  *Kind
+	// Kind is a rule of the scope logrules.Errors.
+	Kind  *logrules.Rule
 	Level Level
 	// Program is empty if the line does not name it.
 	Program string
@@ -38,8 +49,8 @@ type Failure struct {
 	Object string
 	// Clause is the innermost part of a wrapped error, safe to show.
 	Clause string
-	// Subject is nil if the line has none that is known.
-	Subject *Subject
+	// Subject is a rule of the scope logrules.Subjects, or nil.
+	Subject *logrules.Rule
 }
 
 // Bounds of the line that is read, and of the clause that is quoted.
@@ -57,15 +68,8 @@ var (
 	isWarn      = lazyregexp.MustParse(`^.{0,60}?(?:W\d{4} \d\d:|\bW \| |level=warn|"level":"warn|\bWARN|\twarn\t)|^[Ww]arning: `)
 	isError     = lazyregexp.MustParse(`^.{0,80}?(?:E\d{4} \d\d:|\bE \| |level=error|"level":"error"|\bERRO|\terror\t|\[talos\])|^Warning +[A-Z]`)
 	isFatal     = lazyregexp.MustParse(`^.{0,60}?(?:F\d{4} \d\d:|\bFATAL?\b|\t(?:fatal|panic)\t)|^\[ERROR[ \]]`)
-	// errorWords make a line an error although it is of no known kind.
-	errorWords = words(`\b(?:error|failed|failure|fatal|cannot|can't|could not|couldn't|unable to|invalid|not found|denied|` +
-		`illegal|unexpected|unsupported|not supported|conflicting|mismatch|insufficient|refusing|rejecting|did not|malformed|corrupt|corrupted)\b`)
 	// etcdWords give etcd away in a line that has lost its header.
 	etcdWords = regexp.MustCompile(`etcdmain|rafthttp|embed: |rejected connection|\bETCD_[A-Z]|--initial-|-(?:client|peer)-urls|wal error|cannot access data directory`)
-	// harmless matches the hints, help texts and routine complaints that healthy nodes print too.
-	harmless = words(`^\s*(?:-- |- [^C]|░|\+ |--[\w-]+ +(?:string|int|duration|map|float|ip |  )|Docs:|Loaded:|#)|nm-cloud-setup|has been deprecated|is likely caused by|to troubleshoot|` +
-		`stack trace of this error|failed=\d|ignore-preflight-errors|failing container|may have crashed|ethtool|failed to get (?:system container|cgroup) stats|` +
-		`unable to find data in memory cache|invalid capacity 0|notify systemd|failure-?threshold|#failure=|status=0/|ExecStartPre=\S*modprobe|retries left`)
 	// journalTag matches a prefix of the journal in any language.
 	journalTag = regexp.MustCompile(`^\S+ +\d+ \d\d:\d\d:\d\d \S+ ([\w.-]+)(?:\[\d+\])?: +`)
 	// isRetry matches the errors that K3s and others log as information while they wait.
@@ -88,40 +92,45 @@ func Read(l logsource.Line, text string) (Failure, bool) {
 		return Failure{}, false
 	}
 	said := cutError(message)
-	f := Failure{Level: level, Kind: findKind(said), Program: findProgram(l, text, tag), Clause: cutRoot(said)}
+	kind := findKind(said)
+	f := Failure{Level: level, Kind: kind.Rule, Object: kind.Values["object"], Program: findProgram(l, text, tag), Clause: cutRoot(said)}
 	f.Subject = findSubject(said, message, strings.HasPrefix(f.Program, "etcd"))
-	if f.Clause == "" || f.Kind == Other && !f.isComplaint(strings.ToLower(said)) && !errKey.MatchString(message) {
+	if f.Clause == "" || f.Kind.ID == Other && !f.isComplaint(said) && !errKey.MatchString(message) {
 		return Failure{}, false
 	}
 	return f.complete(l, said)
 }
 
+func findKind(said string) logrules.Finding {
+	kind, _ := logrules.For(logrules.Errors).First(logrules.NewText(logsource.Unknown, said)) // The last rule matches all.
+	return kind
+}
+
 // isComplaint reports whether a line of no known kind says that something is wrong. etcd's own level is enough for that.
-func (f Failure) isComplaint(lower string) bool {
-	return f.Level == Exit || errorWords(lower) || f.Program == string(logsource.Etcd) && f.Level != Plain && f.Subject != nil && !routine(lower)
+func (f Failure) isComplaint(said string) bool {
+	return f.Level == Exit || logrules.Complaint.In(said) || f.Program == string(logsource.Etcd) && f.Level != Plain && f.Subject != nil && !logrules.Routine.In(said)
 }
 
 // IsMereWarning reports whether only the level of a warning, and none of its words, says that something is wrong.
 func (f Failure) IsMereWarning() bool {
-	return f.Level == Warning && f.Kind == Other && !errorWords(strings.ToLower(f.Clause))
+	return f.Level == Warning && f.Kind.ID == Other && !logrules.Complaint.In(f.Clause)
 }
 
 // complete adds what follows from the kind.
 func (f Failure) complete(l logsource.Line, said string) (Failure, bool) {
-	f.Object = f.Kind.findObject(said)
-	if f.Kind.exits && f.Level == Plain {
+	if f.Kind.Exits && f.Level == Plain {
 		f.Level = Exit
 	}
 	// Neither the operator's shell nor modprobe, which calls every error fatal, ends a server.
-	if f.Kind == noTool {
+	if f.Kind.ID == noTool {
 		f.Level = Warning
 	} else if strings.HasPrefix(said, "modprobe: ") {
 		f.Level, f.Program = Warning, "modprobe"
 	}
-	if m := script.FindStringSubmatch(said); m != nil && kuberules.IsPlainWord(m[1]) {
+	if m := script.FindStringSubmatch(said); m != nil && logrules.IsPlainWord(m[1]) {
 		f.Program = m[1]
 	}
-	if l.Speaker == logsource.Systemd || f.Kind == UnitFailed {
+	if l.Speaker == logsource.Systemd || f.Kind.ID == UnitFailed {
 		return f.readUnit(l, said)
 	}
 	return f, true
@@ -129,7 +138,7 @@ func (f Failure) complete(l logsource.Line, said string) (Failure, bool) {
 
 func isHarmless(message string, level Level) bool {
 	// kubeadm lists the errors on the lines below this one.
-	return strings.HasSuffix(message, "Some fatal errors occurred:") || level != Exit && harmless(strings.ToLower(message))
+	return strings.HasSuffix(message, "Some fatal errors occurred:") || level != Exit && logrules.Hint.In(message)
 }
 
 // readUnit completes a line of systemd. It is false for the units of other software.
@@ -144,14 +153,14 @@ func (f Failure) readUnit(l logsource.Line, said string) (Failure, bool) {
 	case command != nil && unitName.MatchString(path.Base(command[1])+".service"):
 		f.Unit = path.Base(command[1])
 	}
-	if !kuberules.IsPlainWord(f.Unit) {
+	if !logrules.IsPlainWord(f.Unit) {
 		f.Unit = ""
 	}
-	if f.Kind == Other && f.Level == Plain {
-		f.Kind = UnitFailed
+	if f.Kind.ID == Other && f.Level == Plain {
+		f.Kind = logrules.For(logrules.Errors).Rule(UnitFailed)
 	}
 	f.Program = f.Unit
-	return f, f.Unit != "" || f.Kind.exits
+	return f, f.Unit != "" || f.Kind.Exits
 }
 
 // findLevel returns 0 for a line that only informs.
@@ -189,7 +198,7 @@ func findProgram(l logsource.Line, text, tag string) string {
 	}
 	// The other tags are those of shells and tools that a unit runs.
 	_, prefixed, _ := etcdlog.SplitPrefix(text)
-	if tag = cmp.Or(prefixed, tag); unitName.MatchString(tag+".service") && kuberules.IsPlainWord(tag) {
+	if tag = cmp.Or(prefixed, tag); unitName.MatchString(tag+".service") && logrules.IsPlainWord(tag) {
 		return tag
 	}
 	if l.Speaker == logsource.Unknown && etcdWords.MatchString(text) {

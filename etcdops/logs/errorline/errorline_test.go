@@ -4,7 +4,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 )
 
@@ -15,7 +15,7 @@ func FuzzRead(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		got, ok := Read(new(logsource.Tracker).Next(text), text)
 		for _, word := range []string{got.Object, got.Unit, got.Program} {
-			if ok && word != "" && !kuberules.IsPlainWord(word) {
+			if ok && word != "" && !logrules.IsPlainWord(word) {
 				t.Errorf("%q is unsafe in a command", word)
 			}
 		}

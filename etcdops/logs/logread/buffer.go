@@ -8,7 +8,6 @@ import (
 	"sync"
 
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 	"github.com/novatui/novatui/etcdops/nodeops"
@@ -51,7 +50,7 @@ var landmarks = []string{
 
 // vocabulary tells lines apart by the words that the rules and the reader look for.
 type vocabulary struct {
-	etcd, kube *logrules.Index
+	etcd, kube *logrules.Scanner
 	successes  logrules.Literals
 	seed       maphash.Seed
 }
@@ -61,9 +60,10 @@ var loadVocabulary = sync.OnceValue(func() *vocabulary {
 	for _, s := range successes {
 		phrases = append(phrases, s.phrases...)
 	}
+	ofEtcd, others := logrules.For(logrules.Etcd), logrules.For(logrules.Kubernetes)
 	v := &vocabulary{
-		etcd: logrules.NewIndex(logrules.Known(), slices.Concat(landmarks, phrases, kuberules.Known().EtcdPhrases())...),
-		kube: logrules.NewIndex(&logrules.Rules{}, kuberules.Known().Phrases...), seed: maphash.MakeSeed(),
+		etcd: logrules.NewScanner(slices.Concat(landmarks, phrases, ofEtcd.Keywords(logsource.Etcd), others.Keywords(logsource.Etcd))),
+		kube: logrules.NewScanner(others.Phrases()), seed: maphash.MakeSeed(),
 	}
 	v.successes = v.etcd.Set(phrases...)
 	return v

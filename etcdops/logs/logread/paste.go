@@ -7,7 +7,6 @@ import (
 	"sync"
 
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
-	"github.com/novatui/novatui/etcdops/logs/kuberules"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/internal/text/lazyregexp"
 )
@@ -241,7 +240,7 @@ func spans(at, length, cut int) bool { return at < cut && at+length > cut }
 
 // longLiterals are the literals of the rules that no two lines make by chance.
 var longLiterals = sync.OnceValue(func() (scanners []*logrules.Scanner) {
-	for _, literals := range [][]string{logrules.Known().Literals(), slices.Clone(kuberules.Known().Phrases)} {
+	for _, literals := range [][]string{logrules.For(logrules.Etcd).Literals(), logrules.For(logrules.Kubernetes).Phrases()} {
 		scanners = append(scanners, logrules.NewScanner(slices.DeleteFunc(literals, func(s string) bool {
 			return len(s) < 12 || strings.IndexByte(s, ' ') <= 0 || strings.HasSuffix(s, " ")
 		})))

@@ -8,9 +8,9 @@ import (
 
 func TestRecognize(t *testing.T) {
 	lines := []string{"Error: unknown flag: --etcd-server"}
-	for of, variant := range map[logsource.Speaker]string{logsource.APIServer: "", logsource.Kubelet: "kubelet"} {
+	for of, id := range map[logsource.Speaker]string{logsource.APIServer: "unknown-flag", logsource.Kubelet: "unknown-flag/kubelet"} {
 		found := Recognize(of, lines)
-		if len(found) != 1 || found[0].Cause != "unknown-flag" || found[0].Variant != variant || found[0].Values["flag"] != "etcd-server" {
+		if len(found) != 1 || found[0].Cause != "unknown-flag" || found[0].ID != id || found[0].Values["flag"] != "etcd-server" {
 			t.Errorf("%s: %+v", of, found)
 		}
 	}

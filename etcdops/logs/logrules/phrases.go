@@ -1,10 +1,39 @@
 package logrules
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	yaml "go.yaml.in/yaml/v3"
 )
+
+// phrases is a list of texts in lower case; in YAML one text can stand without brackets.
+type phrases []string
+
+// UnmarshalYAML accepts a string or a list of strings.
+func (a *phrases) UnmarshalYAML(n *yaml.Node) error {
+	var list []string
+	if n.Kind == yaml.ScalarNode {
+		list = []string{n.Value}
+	} else if err := n.Decode(&list); err != nil {
+		return fmt.Errorf("a string or a list of strings: %w", err)
+	}
+	for _, s := range list {
+		*a = append(*a, strings.ToLower(s))
+	}
+	return nil
+}
+
+// allow reports whether a name is in the list. An empty list asks for nothing.
+func (a phrases) allow(name string) bool { return len(a) == 0 || slices.Contains(a, name) }
+
+// saidIn reports whether a text in lower case says one of the list. An empty list asks for nothing.
+func (a phrases) saidIn(lower string) bool {
+	return len(a) == 0 || slices.ContainsFunc(a, func(s string) bool { return says(lower, s) })
+}
 
 // more ends a text of a rule behind which a message may go on with other words.
 const more = "…"

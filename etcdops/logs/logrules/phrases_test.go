@@ -41,9 +41,9 @@ func TestSays(t *testing.T) {
 // still knows its own with values behind it.
 func TestLongerMessagesAreOthers(t *testing.T) {
 	whole := 0
-	for _, r := range Known().List {
+	for _, r := range For(Etcd).List {
 		for _, m := range slices.Concat(r.Match, r.With) {
-			for _, list := range []oneOrMore{m.Text, m.Msg, m.Error} {
+			for _, list := range []phrases{m.Text, m.Msg, m.Error} {
 				for _, s := range list {
 					if !strings.Contains(s, " ") || strings.HasSuffix(s, more) || !isWordy(rune(s[len(s)-1])) {
 						continue
@@ -68,7 +68,6 @@ func TestLongerMessagesAreOthers(t *testing.T) {
 
 // TestRulesOfLongerMessages: the same where real messages of etcd begin alike.
 func TestRulesOfLongerMessages(t *testing.T) {
-	ix := NewIndex(Known())
 	for _, c := range []struct {
 		rule, own, longer string
 	}{
@@ -77,10 +76,8 @@ func TestRulesOfLongerMessages(t *testing.T) {
 		{"db-corrupt/open", `{"level":"panic","msg":"failed to open database","error":"invalid database"}`, `{"level":"panic","msg":"failed to open database","error":"invalid database name"}`},
 	} {
 		for text, want := range map[string]bool{c.own: true, c.longer: false} {
-			var set Literals
-			ix.Scan([]byte(text), &set)
-			run := ix.NewRun(KeepEach, func(r *Rule) bool { return r.ID == c.rule })
-			if found := run.Add(NewLine(etcdlog.Parse(nodeops.LogLine{Text: text}), false), 1, 1, &set); len(found) > 0 != want {
+			run := For(Etcd).NewMatcher(KeepEach, func(r *Rule) bool { return r.ID == c.rule })
+			if found := run.Add(NewLine(etcdlog.Parse(nodeops.LogLine{Text: text}), false)); len(found) > 0 != want {
 				t.Errorf("%s: %d hits in %s", c.rule, len(found), text)
 			}
 		}

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/novatui/novatui/assets"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 )
@@ -16,10 +15,7 @@ import (
 // TestRulesAreWhole: every cause has its words in every language, and every
 // id of the contract's list is a cause.
 func TestRulesAreWhole(t *testing.T) {
-	k, err := read(assets.Rules)
-	if err != nil {
-		t.Fatal(err)
-	}
+	k := Known()
 	for _, id := range strings.Fields(`db-corrupt wal-corrupt snap-missing data-inconsistent raft-lost-log removed-member
 		cluster-id-mismatch already-bootstrapped initial-cluster-mismatch cert-expired cert-bad nospace-alarm disk-full
 		slow-disk oom-killed host-crash stopped-by-supervisor port-in-use listen-addr-absent dns network-partition
@@ -47,7 +43,7 @@ func TestRulesAreWhole(t *testing.T) {
 			t.Errorf("%s is of the data and outside", id)
 		}
 	}
-	for _, r := range k.List {
+	for _, r := range For(Etcd).List {
 		if r.Variant != "" {
 			ids = append(ids, r.Cause+"."+r.Variant+".title", r.Cause+"."+r.Variant+".said", r.Cause+"."+r.Variant+".why")
 		}
@@ -81,15 +77,47 @@ func TestRulesAreChecked(t *testing.T) {
 		{causes, `[{id: a/x, confidence: certain, from: f, match: [{msg: m}], compare: none}]`, "no comparison"},
 		{causes, `[{id: a/x, confidence: certain, from: f, match: [{msg: m}]}, {id: a/x, confidence: certain, from: f, match: [{msg: m}]}]`, "twice"},
 	} {
-		_, err := read(fstest.MapFS{
-			"rules/causes.yaml":     {Data: []byte(c.causes)},
-			"rules/log-things.yaml": {Data: []byte(c.rules)},
-		})
+		err := loadRules(Etcd, c.causes, c.rules)
 		switch {
 		case c.want == "" && err != nil:
 			t.Errorf("%s: %v", c.rules, err)
 		case c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)):
 			t.Errorf("%s %s: got %v, want %q", c.causes, c.rules, err, c.want)
+		}
+	}
+}
+
+func loadRules(scope Scope, causes, rules string) error {
+	fsys := fstest.MapFS{"rules/causes.yaml": {Data: []byte(causes)}, "rules/" + string(scope) + ".yaml": {Data: []byte(rules)}}
+	known, err := readCatalog(fsys)
+	if err == nil {
+		_, err = readSet(fsys, scope, known)
+	}
+	return err
+}
+
+func TestBadRulesOfOtherScopesAreRefused(t *testing.T) {
+	const sound = `confidence: certain, from: f, `
+	for _, c := range []struct {
+		scope      Scope
+		rule, want string
+	}{
+		{Kubernetes, `confidence: sure, from: f, match: [{line: m}]`, "confidence"},
+		{Kubernetes, `confidence: certain, match: [{line: m}]`, "where the knowledge is from"},
+		{Kubernetes, sound + `match: [{program: nobody, line: m}]`, "unknown program"},
+		{Kubernetes, sound + `match: [{not: m}]`, "every line"},
+		{Kubernetes, sound + `match: [{regexp: [m]}]`, "every line"},
+		{Kubernetes, sound + `match: [{line: m}], remedy: x`, "remedy"},
+		{Kubernetes, sound + `match: [{line: m}], remedy: rejoin`, "replaces data"},
+		{Kubernetes, sound + `match: [{line: m}], remedy: restore`, "replaces data"},
+		{Kubernetes, sound + `match: [{line: m}], on: x`, "place"},
+		{Kubernetes, sound + `match: [{line: m}], values: [(]`, "values"},
+		{Errors, `match: [{regexp: [(]}]`, "missing closing"},
+		{Errors, `match: [{line: m}], unless: [{line: n}]`, "only one"},
+		{Errors, `match: [{line: m}], remedy: rejoin`, "replaces data"},
+	} {
+		if err := loadRules(c.scope, `[]`, "[{id: a, "+c.rule+"}]"); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: got %v, want %q", c.rule, err, c.want)
 		}
 	}
 }
@@ -101,7 +129,7 @@ func TestSaidOfSeveral(t *testing.T) {
 	p := msg.New("en")
 	for id := range Known().Causes {
 		variants := []string{""}
-		for _, r := range Known().List {
+		for _, r := range For(Etcd).List {
 			if r.Cause == id && r.Variant != "" {
 				variants = append(variants, "."+r.Variant)
 			}

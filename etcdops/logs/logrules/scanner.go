@@ -1,6 +1,9 @@
 package logrules
 
-import "strings"
+import (
+	"math/bits"
+	"strings"
+)
 
 // maxLiterals bounds how many different literals the rules may look for.
 const maxLiterals = 1024
@@ -8,13 +11,16 @@ const maxLiterals = 1024
 // Literals is a set of the literals that a scanner looks for, by their number.
 type Literals [maxLiterals / 64]uint64
 
-func (s *Literals) add(n int)      { s[n/64] |= 1 << (n % 64) }
-func (s *Literals) has(n int) bool { return s[n/64]&(1<<(n%64)) != 0 }
+func (s *Literals) add(n int) { s[n/64] |= 1 << (n % 64) }
 
-// Join adds the literals of another set.
-func (s *Literals) Join(o *Literals) {
-	for i := range s {
-		s[i] |= o[i]
+// all yields the numbers of the literals in the set.
+func (s *Literals) all(yield func(int) bool) {
+	for i, word := range s {
+		for ; word != 0; word &= word - 1 {
+			if !yield(i*64 + bits.TrailingZeros64(word)) {
+				return
+			}
+		}
 	}
 }
 
@@ -33,6 +39,7 @@ func (s *Literals) Meets(o *Literals) bool {
 // ACM 18, 1975, as a table over classes of bytes). Nearly every line of a long
 // journal says nothing to any rule; this is what makes that cheap to know.
 type Scanner struct {
+	numbers map[string]int // of the literals
 	class   [256]uint8
 	classes int
 	next    []int32 // state*classes + class; states that accept come last
@@ -49,10 +56,17 @@ type trieNode struct {
 
 // NewScanner makes a scanner that looks for literals, which must be in lower case.
 func NewScanner(literals []string) *Scanner {
-	s := &Scanner{}
+	s := &Scanner{numbers: map[string]int{}}
 	s.classify(literals)
 	trie := []trieNode{{child: make([]int, s.classes)}}
-	for n, lit := range literals {
+	for _, lit := range literals {
+		if _, isRepeated := s.numbers[lit]; isRepeated {
+			continue
+		}
+		n := len(s.numbers)
+		if s.numbers[lit] = n; n == maxLiterals {
+			panic("the diagnosis rules look for too many literals")
+		}
 		at := 0
 		for i := range len(lit) {
 			c := s.class[lit[i]]
@@ -69,6 +83,14 @@ func NewScanner(literals []string) *Scanner {
 	order := linkFailures(trie)
 	s.fill(trie, order)
 	return s
+}
+
+// Set is the set of some of the literals that the scanner looks for.
+func (s *Scanner) Set(literals ...string) (set Literals) {
+	for _, lit := range literals {
+		set.add(s.numbers[lit])
+	}
+	return set
 }
 
 // classify gives every byte that occurs in a literal a class, and one to all

@@ -30,11 +30,12 @@ func TestScanner(t *testing.T) {
 			var set Literals
 			found := s.Scan([]byte(text), &set)
 			any := false
-			for n, lit := range literals {
+			for _, lit := range literals {
+				one := s.Set(lit)
 				want := strings.Contains(strings.ToLower(text), lit)
 				any = any || want
-				if set.has(n) != want {
-					t.Fatalf("%q in %q: %v", lit, text, set.has(n))
+				if set.Meets(&one) != want {
+					t.Fatalf("%q in %q: %v", lit, text, set.Meets(&one))
 				}
 			}
 			if found != any {

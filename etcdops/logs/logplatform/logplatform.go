@@ -1,4 +1,5 @@
-package kuberules
+// Package logplatform tells from pasted lines what installed the control plane, and has the commands that differ with it.
+package logplatform
 
 import (
 	"maps"
@@ -177,23 +178,26 @@ func (p Platform) adaptEtcdctl(command string) string {
 	return command
 }
 
-// CommandsOn returns the commands of a rule for a platform.
-func (r *Rule) CommandsOn(p Platform, values map[string]string) []string {
-	keys := []string{string(Kubeadm), "any"}
+// Any is the key of the commands that are the same on every platform.
+const Any = "any"
+
+// Choose returns the platform's own among commands that are keyed by platform, "rancher" (K3s and RKE2) or Any. onNode
+// says that they run on a node, of which some platforms offer only etcd.
+func (p Platform) Choose(commands map[string][]string, onNode bool) []string {
+	keys := []string{string(Kubeadm)}
 	switch {
 	case p.IsRancher():
-		keys = []string{string(p), "rancher", "any"}
+		keys = []string{string(p), "rancher"}
 	case p.IsForeign():
-		keys = []string{string(p), "any"}
+		keys = []string{string(p)}
 	}
 	for _, key := range keys {
-		commands, ok := r.Commands[key]
-		if key == "any" && !p.HasNodeTools() && r.On != Client {
-			commands = slices.DeleteFunc(slices.Clone(commands), func(c string) bool { return !strings.HasPrefix(c, "{etcd") })
-		}
-		if ok {
-			return p.Expand(commands, values)
+		if own, ok := commands[key]; ok {
+			return own
 		}
 	}
-	return nil
+	if onNode && !p.HasNodeTools() {
+		return slices.DeleteFunc(slices.Clone(commands[Any]), func(c string) bool { return !strings.HasPrefix(c, "{etcd") })
+	}
+	return commands[Any]
 }
