@@ -161,7 +161,7 @@ func (f *fake) finding(id, result, en, ru string) engine.Finding {
 	return engine.Finding{ID: id, Title: f.say(strings.ReplaceAll(id, "-", " "), strings.ReplaceAll(id, "-", " ")), Result: engine.GuardResult(result), Reason: f.say(en, ru)}
 }
 
-func (f *fake) assess(v etcdops.Verdict) []backend.Assessed {
+func (f *fake) assess(v etcdops.Verdict) []workflows.Assessed {
 	list := f.judge(v)
 	for i, a := range list {
 		p := f.plan(backend.PlanRequest{Procedure: a.Procedure, Nodes: a.Nodes})
@@ -172,31 +172,31 @@ func (f *fake) assess(v etcdops.Verdict) []backend.Assessed {
 	return list
 }
 
-func (f *fake) judge(v etcdops.Verdict) []backend.Assessed {
-	blocked := func(p nodeops.Procedure, nodes []string, id, en, ru string) backend.Assessed {
-		return backend.Assessed{Procedure: p, Nodes: nodes, Verdict: backend.Blocked, Why: f.say(en, ru), Guards: []engine.Finding{f.finding(id, "block", en, ru)}}
+func (f *fake) judge(v etcdops.Verdict) []workflows.Assessed {
+	blocked := func(p nodeops.Procedure, nodes []string, id, en, ru string) workflows.Assessed {
+		return workflows.Assessed{Procedure: p, Nodes: nodes, Verdict: workflows.Blocked, Why: f.say(en, ru), Guards: []engine.Finding{f.finding(id, "block", en, ru)}}
 	}
 	all := []string{"master-1", "master-2", "master-3"}
 	switch f.state() {
 	case "one-down":
-		return []backend.Assessed{
-			{Procedure: nodeops.ProcedureRestart, Nodes: []string{"master-2"}, Loss: loseNothing(), Verdict: backend.Allowed,
+		return []workflows.Assessed{
+			{Procedure: nodeops.ProcedureRestart, Nodes: []string{"master-2"}, Loss: loseNothing(), Verdict: workflows.Allowed,
 				Why: f.say("not useful: tried 14 times, the same panic each time", "бесполезно: 14 попыток, каждый раз та же паника")},
-			{Procedure: nodeops.ProcedureRejoin, Nodes: []string{"master-2"}, Loss: loseNothing(), Verdict: backend.Allowed, Guards: f.planGuards()},
+			{Procedure: nodeops.ProcedureRejoin, Nodes: []string{"master-2"}, Loss: loseNothing(), Verdict: workflows.Allowed, Guards: f.planGuards()},
 			blocked(nodeops.ProcedureSalvage, all, "quorum-holds", "quorum holds", "кворум есть"),
-			{Procedure: nodeops.ProcedureRestore, Nodes: all, Verdict: backend.Confirm,
+			{Procedure: nodeops.ProcedureRestore, Nodes: all, Verdict: workflows.Confirm,
 				Why:    f.say("quorum holds, and the data is newer than any snapshot", "кворум есть, и данные новее любого снапшота"),
 				Guards: []engine.Finding{f.restoreBlock()}},
 		}
 	case "quorum-lost":
-		return []backend.Assessed{
-			{Procedure: nodeops.ProcedureRestart, Nodes: all[1:], Verdict: backend.Allowed, Why: f.say("will not bring the data back", "данных не вернёт")},
+		return []workflows.Assessed{
+			{Procedure: nodeops.ProcedureRestart, Nodes: all[1:], Verdict: workflows.Allowed, Why: f.say("will not bring the data back", "данных не вернёт")},
 			blocked(nodeops.ProcedureRejoin, all[1:2], "quorum-holds-remove", "quorum is lost: the membership cannot be changed", "кворум потерян: состав менять нельзя"),
-			{Procedure: nodeops.ProcedureSalvage, Nodes: all, Verdict: backend.Allowed, Why: f.say("etcd1 still has newer data than the snapshot", "у etcd1 данные новее снапшота")},
-			{Procedure: nodeops.ProcedureRestore, Nodes: all, Verdict: backend.Allowed, Guards: f.planGuards()},
+			{Procedure: nodeops.ProcedureSalvage, Nodes: all, Verdict: workflows.Allowed, Why: f.say("etcd1 still has newer data than the snapshot", "у etcd1 данные новее снапшота")},
+			{Procedure: nodeops.ProcedureRestore, Nodes: all, Verdict: workflows.Allowed, Guards: f.planGuards()},
 		}
 	}
-	return []backend.Assessed{
+	return []workflows.Assessed{
 		blocked(nodeops.ProcedureRestart, all, "member-down", "every member is up", "все участники работают"),
 		blocked(nodeops.ProcedureRejoin, all[:1], "remove-healthy", "a healthy member is never removed", "исправный участник не исключается"),
 		blocked(nodeops.ProcedureSalvage, all, "quorum-holds", "quorum holds", "кворум есть"),

@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops/distro/runbook"
 	"github.com/novatui/novatui/etcdops/monitor"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
 )
@@ -45,11 +46,11 @@ func openManual(t *testing.T, lang string) (*driver, *manualFake) {
 	return d.begin(newModel(f, look{lang: lang, colour: true}, d.world()), 120, 40).toDiagnose(), f
 }
 
-func (f *manualFake) Collect(ctx context.Context) (etcdops.Facts, etcdops.Verdict, []backend.Assessed, error) {
+func (f *manualFake) Collect(ctx context.Context) (etcdops.Facts, etcdops.Verdict, []workflows.Assessed, error) {
 	_, v, assessed, err := f.fake.Collect(ctx)
 	v.Recommended.Snapshot = "master-1:" + f.findSnapshot().Path
 	for i, a := range assessed {
-		assessed[i].Runbook, assessed[i].Verdict = a.Verdict, backend.Blocked
+		assessed[i].Runbook, assessed[i].Verdict = a.Verdict, workflows.Blocked
 	}
 	return f.cluster, v, assessed, err
 }

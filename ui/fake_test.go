@@ -16,6 +16,7 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/report"
 )
 
 // The fake stands for the program, not for a cluster: the wizard's behaviour
@@ -57,7 +58,7 @@ type fake struct {
 	causes     []etcdops.Cause // in place of those of the scenario
 	then       []string        // the scenarios that completed runs leave, before one cures the cluster
 	kubernetes etcdops.KubernetesState
-	todo       []backend.Todo       // in place of the report's
+	todo       []report.Todo        // in place of the report's
 	noWriters  bool                 // no object has a field manager
 	leaves     etcdops.ClusterState // as the report has it
 	blocks     []engine.Finding     // of a rollback
@@ -166,7 +167,7 @@ func (f *fake) Shell(_ context.Context, node string) (backend.Shell, error) {
 
 func (f *fake) Status(context.Context) (etcdops.Facts, error) { return f.facts(), nil }
 
-func (f *fake) Collect(context.Context) (etcdops.Facts, etcdops.Verdict, []backend.Assessed, error) {
+func (f *fake) Collect(context.Context) (etcdops.Facts, etcdops.Verdict, []workflows.Assessed, error) {
 	f.wait(700 * time.Millisecond)
 	f.mu.Lock()
 	f.looks++
@@ -202,12 +203,12 @@ func (f *fake) plan2() engine.Plan {
 	return f.plan(backend.PlanRequest{Procedure: nodeops.ProcedureRejoin, Nodes: []string{"master-2"}})
 }
 
-func (f *fake) Report(_ context.Context, run backend.Run) (backend.Report, error) {
+func (f *fake) Report(_ context.Context, run backend.Run) (report.Summary, error) {
 	f.wait(500 * time.Millisecond)
 	proof := func(en, ru, d string) workflows.Proof {
 		return workflows.Proof{Title: f.say(en, ru), Result: workflows.Proved, Detail: msg.Raw(d), Evidence: []msg.Msg{msg.Raw("etcdctl endpoint status --cluster -w json"), msg.Raw(d)}}
 	}
-	r := backend.Report{
+	r := report.Summary{
 		Loss: loseNothing().Done(), ClusterState: f.leaves,
 		Happened: []msg.Msg{
 			msg.M("diagnosis.db-corrupt.was", "who", msg.M("report.who", "member", "etcd2", "node", "master-2")),
@@ -223,12 +224,12 @@ func (f *fake) Report(_ context.Context, run backend.Run) (backend.Report, error
 			proof("no alarms", "alarm нет", ""),
 			proof("API ready on every node", "API готов на всех узлах", "3 / 3"),
 		},
-		Changes: []backend.Change{{Node: "master-1", Text: f.say("etcd2 removed and added again", "etcd2 удалён и добавлен снова")},
+		Changes: []report.Change{{Node: "master-1", Text: f.say("etcd2 removed and added again", "etcd2 удалён и добавлен снова")},
 			{Node: "master-2", Text: f.say("/var/lib/etcd renamed, /etc/etcd.env written, etcd restarted", "/var/lib/etcd переименован, /etc/etcd.env записан, etcd перезапущен")}},
-		Todo: []backend.Todo{{Text: f.say("Save a snapshot of the repaired cluster.", "Сделайте снапшот исправного кластера."), Procedure: "backup", Nodes: []string{"master-3"}}},
-		Files: []backend.File{{Title: f.say("this report", "этот отчёт"), Path: "/home/ops/.local/state/novatui/runs/" + run.ID() + "/report.md"},
+		Todo: []report.Todo{{Text: f.say("Save a snapshot of the repaired cluster.", "Сделайте снапшот исправного кластера."), Procedure: "backup", Nodes: []string{"master-3"}}},
+		Files: []report.File{{Title: f.say("this report", "этот отчёт"), Path: "/home/ops/.local/state/novatui/runs/" + run.ID() + "/report.md"},
 			{Title: f.say("old data", "старые данные"), Node: "master-2", Path: "/var/lib/etcd.novatui-1103"}},
-		Cleanup: []backend.Cleanup{{Node: "master-2", Line: "rm -r -- /var/lib/etcd.novatui-1103"}},
+		Cleanup: []report.Cleanup{{Node: "master-2", Line: "rm -r -- /var/lib/etcd.novatui-1103"}},
 	}
 	if f.todo != nil {
 		r.Todo = f.todo

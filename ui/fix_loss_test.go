@@ -5,16 +5,16 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/ui/screens"
+	"github.com/novatui/novatui/workflows"
 )
 
 // showAgain repeats the last diagnosis with another recommendation and other fixes.
-func (d *driver) showAgain(r etcdops.Recommendation, assessed []backend.Assessed) {
+func (d *driver) showAgain(r etcdops.Recommendation, assessed []workflows.Assessed) {
 	v := d.m.s.Verdict
 	v.Recommended = r
 	d.update(screens.FactsCollected{Facts: d.m.s.Facts, Verdict: v, Assessed: assessed})
@@ -32,15 +32,15 @@ func TestLossColumnTellsTheFixesApart(t *testing.T) {
 	} {
 		d := drive(t, "en", "quorum-lost", 80, 24, nil).toDiagnose()
 		loss := dataloss.Statement{Bounds: dataloss.Bounds{Kind: dataloss.AtMost, After: d.now.Add(-c.age)}, Seen: c.seen}
-		d.showAgain(etcdops.Recommendation{Procedure: nodeops.ProcedureSalvage}, []backend.Assessed{{Procedure: nodeops.ProcedureSalvage, Verdict: backend.Allowed, Loss: loss}})
+		d.showAgain(etcdops.Recommendation{Procedure: nodeops.ProcedureSalvage}, []workflows.Assessed{{Procedure: nodeops.ProcedureSalvage, Verdict: workflows.Allowed, Loss: loss}})
 		d.shows("› Salvage survivor " + want)
 	}
 }
 
 func TestSalvageIsNotRecommendedBesideAMilderFix(t *testing.T) {
 	d := drive(t, "en", "quorum-lost", 80, 24, nil).toDiagnose()
-	d.showAgain(etcdops.Recommendation{Procedure: nodeops.ProcedureRestart}, []backend.Assessed{
-		{Procedure: nodeops.ProcedureRestart, Verdict: backend.Allowed}, {Procedure: nodeops.ProcedureSalvage, Verdict: backend.Allowed},
+	d.showAgain(etcdops.Recommendation{Procedure: nodeops.ProcedureRestart}, []workflows.Assessed{
+		{Procedure: nodeops.ProcedureRestart, Verdict: workflows.Allowed}, {Procedure: nodeops.ProcedureSalvage, Verdict: workflows.Allowed},
 	})
 	d.showsRow("Salvage survivor", "▲ not recommended")
 }

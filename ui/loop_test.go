@@ -4,17 +4,17 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/report"
 )
 
 // leave makes each completed run leave the next of the scenarios, and the one after those a working cluster.
 func leave(scenarios ...string) func(*fake) {
-	return func(f *fake) { f.then, f.todo, f.kubernetes = scenarios, []backend.Todo{}, etcdops.KubernetesWorking }
+	return func(f *fake) { f.then, f.todo, f.kubernetes = scenarios, []report.Todo{}, etcdops.KubernetesWorking }
 }
 
 // toNextDiagnosis runs the recommended fix, and presses enter on its result and on its report.
@@ -68,7 +68,7 @@ func TestCertainCauseForAPersonIsNotWaitedFor(t *testing.T) {
 
 func TestReportLeavesTasksUntilTheClusterIsRepaired(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, leave())
-	d.f.todo = []backend.Todo{
+	d.f.todo = []report.Todo{
 		{Text: msg.Raw("Restart the kubelets."), Procedure: nodeops.ProcedurePostRestore},
 		{Text: msg.M("report.todo.procedure", "why", msg.Raw("Restart etcd3.")), Procedure: nodeops.ProcedureRestart},
 	}

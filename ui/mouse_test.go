@@ -7,10 +7,10 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/screens"
+	"github.com/novatui/novatui/workflows/report"
 )
 
 // click clicks the first place where the screen shows a label.
@@ -63,7 +63,7 @@ func TestMouseIsReleasedForSelectingText(t *testing.T) {
 	expect(tea.MouseModeNone, "after M")
 	d.press("M")
 	expect(tea.MouseModeCellMotion, "after M again")
-	d.m.s.Push(screens.NewReport(d.m.s, backend.Report{Headline: msg.Raw("Done."), Cleanup: []backend.Cleanup{{Node: "master-1", Line: "rm -r /old"}}}, "1"))
+	d.m.s.Push(screens.NewReport(d.m.s, report.Summary{Headline: msg.Raw("Done."), Cleanup: []report.Cleanup{{Node: "master-1", Line: "rm -r /old"}}}, "1"))
 	expect(tea.MouseModeNone, "beside a command")
 }
 

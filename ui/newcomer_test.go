@@ -14,7 +14,9 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/screens"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/report"
 )
 
 // TestCoachLeadsBack: whoever strays from what is recommended is led back, and
@@ -72,7 +74,7 @@ func TestCoachKnowsWhoIsGone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	assessed = append(assessed, backend.Assessed{Procedure: nodeops.ProcedureRemove, Nodes: []string{"master-3"}, Verdict: backend.Confirm,
+	assessed = append(assessed, workflows.Assessed{Procedure: nodeops.ProcedureRemove, Nodes: []string{"master-3"}, Verdict: workflows.Confirm,
 		Gone: []string{"master-3"}, Guards: []engine.Finding{{ID: "gone:master-3", Result: engine.Block, Override: "master-3 is gone"}}})
 	d.update(screens.FactsCollected{Facts: facts, Verdict: verdict, Assessed: assessed})
 	d.shows("Use ↑ and ↓ to select: Remove members.")
@@ -185,9 +187,9 @@ func TestNoSentenceIsCutInSilence(t *testing.T) {
 func TestWhatWasLostIsRead(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
 	long := "rm -rf -- /var/lib/" + strings.Repeat("x", 70) + "/end"
-	d.m.s.Push(screens.NewReport(d.m.s, backend.Report{
+	d.m.s.Push(screens.NewReport(d.m.s, report.Summary{
 		Proved: true, Headline: msg.Raw("Verified healthy."), Loss: loseAtMost(msg.Raw("What was written since noon is lost.")),
-		Cleanup: []backend.Cleanup{{Node: "master-1", Line: long}},
+		Cleanup: []report.Cleanup{{Node: "master-1", Line: long}},
 	}, "1"))
 	if lines := strings.Split(d.screen(), "\n"); !strings.Contains(lines[3], "Data loss") || !strings.Contains(lines[4], "since noon is lost") {
 		t.Errorf("the headline is followed by %q", lines[3:5])

@@ -30,7 +30,7 @@ type world struct {
 
 // model is the root: it owns the session, routes keys and draws the frame.
 type model struct {
-	s             *screens.Session
+	s             *screens.Wizard
 	features      feature.Set // of its backend
 	w, h          int
 	askBackground bool
@@ -100,7 +100,7 @@ func newRoot(l look, w world) *model {
 	if l.ssh {
 		pull = 100 * time.Millisecond
 	}
-	s := &screens.Session{
+	s := &screens.Wizard{
 		Kit: overlay.Kit{P: text.New(l.lang), T: theme.New(l.colour, l.ascii)},
 		Now: w.now, After: w.after, Do: w.do, Send: w.send,
 		PullEvery: pull, Opened: w.now(),

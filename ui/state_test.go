@@ -6,12 +6,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/report"
 )
 
 // showsStyled wants the view to have a text with its styles.
@@ -57,9 +57,9 @@ func TestRunThatEndsWithoutQuorumIsRed(t *testing.T) {
 }
 
 func TestPendingRecommendationNamesTheFix(t *testing.T) {
-	todo := backend.Todo{Text: msg.M("report.todo.procedure", "why", msg.Raw("Salvage from master-1: its data is intact."))}
-	withCommand := backend.Todo{Text: msg.M("rollback.todo", "run", "oak")}
-	d := drive(t, "en", "one-down", 120, 36, func(f *fake) { f.todo = []backend.Todo{todo, withCommand} }).toExecute()
+	todo := report.Todo{Text: msg.M("report.todo.procedure", "why", msg.Raw("Salvage from master-1: its data is intact."))}
+	withCommand := report.Todo{Text: msg.M("rollback.todo", "run", "oak")}
+	d := drive(t, "en", "one-down", 120, 36, func(f *fake) { f.todo = []report.Todo{todo, withCommand} }).toExecute()
 	d.pass(15 * time.Second)
 	d.shows("[ ] Salvage from master-1", "[ ] Or roll back this run")
 	d.hides("novatui rollback")

@@ -24,7 +24,7 @@ type tab struct {
 	// offered reports whether the backend can do what the screen needs.
 	offered func(feature.Set) bool
 	// open is nil for the diagnosis itself.
-	open func(*screens.Session) screens.Screen
+	open func(*screens.Wizard) screens.Screen
 }
 
 var tabs = []tab{

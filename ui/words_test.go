@@ -22,7 +22,7 @@ type recordedLab struct {
 	before planning.Stored
 }
 
-func (r recordedLab) Collect(context.Context) (etcdops.Facts, etcdops.Verdict, []backend.Assessed, error) {
+func (r recordedLab) Collect(context.Context) (etcdops.Facts, etcdops.Verdict, []workflows.Assessed, error) {
 	verdict, assessed := workflows.Advise(r.before.Facts, r.before.Verdict, nil)
 	return r.before.Facts, verdict, assessed, nil
 }

@@ -14,7 +14,9 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/report"
 )
 
 // Backend is the program, seen from the wizard.
@@ -30,7 +32,7 @@ type Backend interface {
 	// error when there will be no more questions.
 	NextQuestion(ctx context.Context) (Question, error)
 	// Collect looks at everything and judges it.
-	Collect(ctx context.Context) (etcdops.Facts, etcdops.Verdict, []Assessed, error)
+	Collect(ctx context.Context) (etcdops.Facts, etcdops.Verdict, []workflows.Assessed, error)
 	// Status is the cheap look for live tables, also while a run goes.
 	Status(ctx context.Context) (etcdops.Facts, error)
 	// Snapshots lists what a restore could start from.
@@ -47,7 +49,7 @@ type Backend interface {
 	// ResumeRun goes on with an unfinished run where reality says it stands.
 	ResumeRun(ctx context.Context, id string) (Run, engine.Plan, error)
 	// Report proves the result of a run that has ended, and writes the report.
-	Report(ctx context.Context, run Run) (Report, error)
+	Report(ctx context.Context, run Run) (report.Summary, error)
 	// FollowLog hands over the log of a node's etcd: its last lines, then each as it is
 	// written, until ctx or the connection ends. lines is called from the same
 	// goroutine.

@@ -7,9 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
-	"github.com/novatui/novatui/workflows/report"
 )
 
 // ClusterInfo is what the cluster file says.
@@ -71,17 +69,6 @@ type Question struct {
 // Answer gives the answer.
 func (q Question) Answer(s string) { q.Reply(s, true) }
 
-// Assessed is one procedure, judged for the facts as they are.
-type Assessed = workflows.Assessed
-
-// The verdicts on a procedure: Confirm can be done after a typed override,
-// Blocked cannot.
-const (
-	Allowed = workflows.Allowed
-	Confirm = workflows.Confirm
-	Blocked = workflows.Blocked
-)
-
 // PlanRequest is what the operator chose. Snapshot is a path on SnapshotNode,
 // and empty where the procedure needs none. Run is what a rollback takes back. Gone are the
 // nodes whose machines are to be taken for gone for good; each is confirmed by a phrase.
@@ -105,12 +92,3 @@ type PlanRequest struct {
 func (r PlanRequest) IdentifySituation(f etcdops.Facts) string {
 	return fmt.Sprintf("%s %s %t %q %q %q %s", r.Procedure, r.Recovery, r.SourceOnly, r.SnapshotNode, r.Snapshot, r.Gone, f.IdentifyLogs())
 }
-
-// What a report says: see there.
-type (
-	Report  = report.Summary
-	Change  = report.Change
-	Todo    = report.Todo
-	File    = report.File
-	Cleanup = report.Cleanup
-)

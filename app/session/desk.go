@@ -33,7 +33,7 @@ type Desk struct {
 	plans map[string]engine.Plan // of the runs begun here, by run
 	runs  []*engine.Run
 	// last is the newest report, written at lastAt for the run lastRun.
-	last    backend.Report
+	last    report.Summary
 	lastRun string
 	lastAt  time.Time
 	// seen are the runs of other processes that are watched, and leave ends that.
@@ -77,7 +77,7 @@ func (d *Desk) NextQuestion(ctx context.Context) (backend.Question, error) {
 }
 
 // Collect implements backend.Backend.
-func (d *Desk) Collect(ctx context.Context) (etcdops.Facts, etcdops.Verdict, []backend.Assessed, error) {
+func (d *Desk) Collect(ctx context.Context) (etcdops.Facts, etcdops.Verdict, []workflows.Assessed, error) {
 	d.choosing.RLock()
 	defer d.choosing.RUnlock()
 	f, v, err := d.Diagnose(ctx)
@@ -256,13 +256,13 @@ func (d *Desk) ResumeRun(ctx context.Context, id string) (backend.Run, engine.Pl
 }
 
 // Report implements backend.Backend.
-func (d *Desk) Report(ctx context.Context, run backend.Run) (backend.Report, error) {
+func (d *Desk) Report(ctx context.Context, run backend.Run) (report.Summary, error) {
 	d.mu.Lock()
 	plan, known := d.plans[run.ID()]
 	watched := slices.ContainsFunc(d.seen, func(w *engine.Watched) bool { return w.ID() == run.ID() })
 	d.mu.Unlock()
 	if !known {
-		return backend.Report{}, fmt.Errorf("run %s was not begun here", run.ID())
+		return report.Summary{}, fmt.Errorf("run %s was not begun here", run.ID())
 	}
 	if _, known := engine.JournalSize(d.Dirs.Runs(), run.ID()); !known || watched { // whoever runs it writes its report
 		return d.reportOf(ctx, filepath.Join(d.Dirs.Runs(), run.ID()), run, plan)
@@ -277,14 +277,14 @@ func (d *Desk) Report(ctx context.Context, run backend.Run) (backend.Report, err
 }
 
 // reportOf tells of a run that another process has ended, which keeps its report.
-func (d *Desk) reportOf(ctx context.Context, dir string, run backend.Run, stored engine.Plan) (backend.Report, error) {
+func (d *Desk) reportOf(ctx context.Context, dir string, run backend.Run, stored engine.Plan) (report.Summary, error) {
 	plan, err := workflows.Open(stored)
 	if err != nil {
-		return backend.Report{}, err //nolint:wrapcheck // it names what cannot be read
+		return report.Summary{}, err //nolint:wrapcheck // it names what cannot be read
 	}
 	facts, verdict, err := d.Diagnose(ctx)
 	if err != nil {
-		return backend.Report{}, err
+		return report.Summary{}, err
 	}
 	events, _ := run.Since(0, 0)
 	after := report.Look{Known: true, Facts: facts, Verdict: verdict}

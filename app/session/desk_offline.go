@@ -9,14 +9,16 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/report"
 )
 
 // offlineDesk is the wizard's backend over a bundle. It has no connections, so it can run nothing.
 type offlineDesk struct {
 	saved    *bundle.Bundle
 	verdict  etcdops.Verdict
-	assessed []backend.Assessed
+	assessed []workflows.Assessed
 }
 
 // NewOfflineDesk returns a backend that shows the diagnosis of a bundle, and its plans.
@@ -41,7 +43,7 @@ func (d offlineDesk) Cluster() backend.ClusterInfo {
 }
 
 // Collect implements backend.Backend.
-func (d offlineDesk) Collect(context.Context) (etcdops.Facts, etcdops.Verdict, []backend.Assessed, error) {
+func (d offlineDesk) Collect(context.Context) (etcdops.Facts, etcdops.Verdict, []workflows.Assessed, error) {
 	return d.saved.Facts, d.verdict, slices.Clone(d.assessed), nil
 }
 
@@ -102,8 +104,8 @@ func (offlineDesk) ResumeRun(context.Context, string) (backend.Run, engine.Plan,
 }
 
 // Report implements backend.Backend.
-func (offlineDesk) Report(context.Context, backend.Run) (backend.Report, error) {
-	return backend.Report{}, bundle.ErrOffline
+func (offlineDesk) Report(context.Context, backend.Run) (report.Summary, error) {
+	return report.Summary{}, bundle.ErrOffline
 }
 
 // Tables implements backend.Backend.

@@ -6,7 +6,6 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -17,7 +16,7 @@ import (
 // Choose offers the procedures, the best first. It is the Fix panel of a broken cluster, and a screen of its own for a
 // healthy one.
 type Choose struct {
-	s     *Session
+	s     *Wizard
 	owner Screen // the screen that shows it
 	on    fixID  // under the cursor; empty for the recommended one
 	pane  int    // 0 procedures, 1 nodes, 2 snapshots
@@ -58,7 +57,7 @@ type (
 )
 
 // NewChoose makes the screen.
-func NewChoose(s *Session) *Choose {
+func NewChoose(s *Wizard) *Choose {
 	c := newFixPanel(s, nil)
 	c.owner = c
 	if first, ok := c.current(); ok {
@@ -67,7 +66,7 @@ func NewChoose(s *Session) *Choose {
 	return c
 }
 
-func newFixPanel(s *Session, owner Screen) *Choose {
+func newFixPanel(s *Wizard, owner Screen) *Choose {
 	return &Choose{s: s, owner: owner, picked: map[nodeops.Procedure]map[string]bool{}}
 }
 
@@ -148,7 +147,7 @@ func (c *Choose) options() []fix {
 
 // impossible reports whether a procedure is hidden as long as nobody asks for it.
 func (c *Choose) impossible(a fix) bool {
-	return a.Verdict == backend.Blocked && a.Procedure != c.s.Verdict.Recommended.Procedure && a.id() != c.on && !a.OnlyIfGone()
+	return a.Verdict == workflows.Blocked && a.Procedure != c.s.Verdict.Recommended.Procedure && a.id() != c.on && !a.OnlyIfGone()
 }
 
 func (c *Choose) ranked() []fix {
@@ -231,7 +230,7 @@ func (c *Choose) Keys() keys.Map {
 	switch {
 	case a.isAdvice():
 		enter = "ui.key.what-to-do"
-	case a.Verdict == backend.Blocked:
+	case a.Verdict == workflows.Blocked:
 		enter = "ui.key.whyblocked"
 	case c.towardsSnapshots(a):
 		enter = "ui.key.snapshots"
@@ -367,7 +366,7 @@ func (c *Choose) enter(a fix) (cmd tea.Cmd) {
 	case a.isAdvice():
 		c.s.Open(c.handiwork(a.Procedure))
 		return nil
-	case a.Verdict == backend.Blocked:
+	case a.Verdict == workflows.Blocked:
 		c.s.Open(c.guards(a))
 		return nil
 	case a.needsSnapshot() && (!c.snapDone || c.snapErr != nil || len(c.snapshots) == 0):

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
@@ -20,10 +19,10 @@ import (
 type adviceView struct {
 	widget.Painter
 	verdict  etcdops.Verdict
-	assessed []backend.Assessed
+	assessed []workflows.Assessed
 }
 
-func (s *Session) buildAdvice() adviceView {
+func (s *Wizard) buildAdvice() adviceView {
 	return adviceView{Painter: s.paint(), verdict: s.Verdict, assessed: s.Assessed}
 }
 
@@ -51,7 +50,7 @@ func (v adviceView) explainFix(a fix) msg.Msg {
 			return msg.M("recovery.why.replay", "why", r.Why.Args["why"])
 		}
 		return r.Why
-	case !a.explain().Zero() && a.Verdict != backend.Blocked:
+	case !a.explain().Zero() && a.Verdict != workflows.Blocked:
 		return a.explain()
 	case !a.Why.Zero():
 		return msg.M("ui.choose.why", "why", strings.TrimRight(v.P.S(a.Why), ".")) // Some are sentences, others clauses.
@@ -85,7 +84,7 @@ func shortenPath(why msg.Msg, w int) msg.Msg {
 }
 
 // verdictWord is the verdict on a procedure in a word or two.
-func (v adviceView) verdictWord(a backend.Assessed) string {
+func (v adviceView) verdictWord(a workflows.Assessed) string {
 	if a.OnlyIfGone() {
 		return v.P.T("ui.verdict.gone")
 	}
@@ -97,9 +96,9 @@ func (v adviceView) verdictWord(a backend.Assessed) string {
 
 // rate returns the verdict to show. Replacing every member's data is never just available: the preflight checks may
 // allow it where a milder fix keeps all writes.
-func (v adviceView) rate(a backend.Assessed) string {
-	if a.Verdict == backend.Allowed && workflows.ReplacesCluster(a.Procedure) && a.Procedure != v.verdict.Recommended.Procedure {
-		return backend.Confirm
+func (v adviceView) rate(a workflows.Assessed) string {
+	if a.Verdict == workflows.Allowed && workflows.ReplacesCluster(a.Procedure) && a.Procedure != v.verdict.Recommended.Procedure {
+		return workflows.Confirm
 	}
 	return a.Verdict
 }
@@ -168,7 +167,7 @@ func (v adviceView) runbookSteps(p nodeops.Procedure, w int) []string {
 // wayIfGone is the way to act when a machine does not answer. A diagnosis cannot tell whether it
 // will come back, and recommends to look. That of a drill never does.
 func (v adviceView) wayIfGone() (nodeops.Procedure, bool) {
-	i := slices.IndexFunc(v.assessed, backend.Assessed.OnlyIfGone)
+	i := slices.IndexFunc(v.assessed, workflows.Assessed.OnlyIfGone)
 	if i < 0 || v.verdict.Recommended.Procedure != nodeops.ProcedureFixCause {
 		return "", false
 	}
@@ -191,7 +190,7 @@ func (v adviceView) coachByHand() msg.Msg {
 }
 
 // assessment is one procedure with its verdict, its reason and its guards.
-func (v adviceView) assessment(a backend.Assessed, w int) []string {
+func (v adviceView) assessment(a workflows.Assessed, w int) []string {
 	l := v.verdictLook(a)
 	out := []string{text.Cut(v.T.S(theme.Strong, v.P.S(procedureName(a.Procedure)))+"  "+
 		v.T.Status(l.mark, l.token, v.verdictWord(a)), w)}
@@ -200,14 +199,14 @@ func (v adviceView) assessment(a backend.Assessed, w int) []string {
 }
 
 // verdictLook: what may be done looks good only where nothing speaks against it.
-func (v adviceView) verdictLook(a backend.Assessed) look {
+func (v adviceView) verdictLook(a workflows.Assessed) look {
 	switch v.rate(a) {
-	case backend.Allowed:
+	case workflows.Allowed:
 		if a.Why.Zero() || a.Procedure == v.verdict.Recommended.Procedure {
 			return look{theme.OK, theme.Good}
 		}
 		return look{theme.Caution, theme.Warn}
-	case backend.Confirm:
+	case workflows.Confirm:
 		return look{theme.Caution, theme.Warn}
 	}
 	return look{theme.Fail, theme.Bad}
@@ -215,7 +214,7 @@ func (v adviceView) verdictLook(a backend.Assessed) look {
 
 // nameFix returns what the Fix panel calls a procedure.
 func (v adviceView) nameFix(p nodeops.Procedure) string {
-	return v.nameRow(fix{Assessed: backend.Assessed{Procedure: p}})
+	return v.nameRow(fix{Assessed: workflows.Assessed{Procedure: p}})
 }
 
 func (v adviceView) nameRow(f fix) string { return f.formatName(v.P, v.verdict.State) }

@@ -81,7 +81,7 @@ func (c *Choose) checkLoss() (cmd tea.Cmd) {
 	return cmd
 }
 
-func (s *Session) dropLossCheck() {
+func (s *Wizard) dropLossCheck() {
 	if s.check != nil {
 		s.check.cancel()
 		s.check = nil
@@ -116,7 +116,7 @@ func (c *Choose) renderLoss(a fix) cell {
 	}
 	label := a.formatLoss(s.P, loss, now)
 	isMistakable := func(b fix) bool {
-		if b.isAdvice() || b.Verdict == backend.Blocked || b.id() == a.id() {
+		if b.isAdvice() || b.Verdict == workflows.Blocked || b.id() == a.id() {
 			return false
 		}
 		other := c.assessLoss(b)

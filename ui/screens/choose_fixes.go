@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
@@ -18,7 +17,7 @@ import (
 
 // fix is a row of the Fix panel. A restore or a rebuild may have two: with a recovery, and from the snapshot alone.
 type fix struct {
-	backend.Assessed
+	workflows.Assessed
 	Recovery    etcdops.Recovery
 	Recommended bool
 	// isSourceOnly marks the restore from the snapshot alone, which discards the later writes.
@@ -41,7 +40,7 @@ func (f fix) needsSnapshot() bool {
 
 // isChecked reports whether the row's recovery may run unasked, to find out what it loses.
 func (f fix) isChecked() bool {
-	return f.Recovery != "" && f.Recommended && f.Verdict != backend.Blocked
+	return f.Recovery != "" && f.Recommended && f.Verdict != workflows.Blocked
 }
 
 // isAdvice reports whether the row has no plan: there is nothing to do, or its cause has no actions.
@@ -52,7 +51,7 @@ func (f fix) isManual() bool { return f.Runbook != "" }
 
 // applyRunbookVerdicts returns the procedures with the verdict of each runbook as their own. That one is always blocked,
 // for the scripts that read it as "apply will run".
-func applyRunbookVerdicts(assessed []backend.Assessed) []backend.Assessed {
+func applyRunbookVerdicts(assessed []workflows.Assessed) []workflows.Assessed {
 	assessed = slices.Clone(assessed)
 	for i, a := range assessed {
 		assessed[i].Verdict = cmp.Or(a.Runbook, a.Verdict)
@@ -62,10 +61,10 @@ func applyRunbookVerdicts(assessed []backend.Assessed) []backend.Assessed {
 
 // listFixes returns the recommended fix, then those that are allowed, need a confirmation, and are blocked. A recommendation
 // that novatui does not run (fix the cause) is a row too. source is as for workflows.AssessRecovery.
-func listFixes(f etcdops.Facts, v etcdops.Verdict, assessed []backend.Assessed, source nodeops.Snapshot) []fix {
+func listFixes(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Assessed, source nodeops.Snapshot) []fix {
 	r := v.Recommended
-	if r.Procedure != "" && !slices.ContainsFunc(assessed, func(a backend.Assessed) bool { return a.Procedure == r.Procedure }) {
-		assessed = append([]backend.Assessed{{Procedure: r.Procedure, Nodes: r.Nodes, Verdict: backend.Allowed, Why: r.Why}}, assessed...)
+	if r.Procedure != "" && !slices.ContainsFunc(assessed, func(a workflows.Assessed) bool { return a.Procedure == r.Procedure }) {
+		assessed = append([]workflows.Assessed{{Procedure: r.Procedure, Nodes: r.Nodes, Verdict: workflows.Allowed, Why: r.Why}}, assessed...)
 	}
 	var list []fix
 	for _, a := range assessed {
@@ -86,11 +85,11 @@ func (f fix) rank() int {
 	switch {
 	case f.Recommended:
 		return 0
-	case f.isSourceOnly && f.Verdict != backend.Blocked:
+	case f.isSourceOnly && f.Verdict != workflows.Blocked:
 		return 1
-	case f.Verdict == backend.Allowed:
+	case f.Verdict == workflows.Allowed:
 		return 2
-	case f.Verdict == backend.Confirm:
+	case f.Verdict == workflows.Confirm:
 		return 3
 	}
 	return 4

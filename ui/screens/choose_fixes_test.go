@@ -42,7 +42,7 @@ func TestWizardOffersWhatThePlannerReads(t *testing.T) {
 			b.Planning.Copies = b.Facts.Copies
 			verdict, assessed := b.Diagnose()
 
-			choose := Choose{s: &Session{Facts: b.Facts, Verdict: verdict, Assessed: assessed}}
+			choose := Choose{s: &Wizard{Facts: b.Facts, Verdict: verdict, Assessed: assessed}}
 			isOffered := slices.ContainsFunc(choose.ranked(), func(row fix) bool { return row.Recovery != "" })
 			source, _ := choose.findSnapshot()
 			plan, err := b.Plan(t.Context(), planning.Request{

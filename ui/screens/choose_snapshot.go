@@ -8,7 +8,6 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
@@ -29,21 +28,21 @@ type PickFile struct {
 }
 
 // PickFile opens the picker of a backup on this machine.
-func (s *Session) PickFile() tea.Cmd { return s.pickFile(false) }
+func (s *Wizard) PickFile() tea.Cmd { return s.pickFile(false) }
 
-func (s *Session) pickFile(rebuild bool) tea.Cmd {
+func (s *Wizard) pickFile(rebuild bool) tea.Cmd {
 	m := PickFile{From: s.Top(), Rebuild: rebuild}
 	return func() tea.Msg { return m }
 }
 
 // offersFiles reports whether there is a file picker. A drill has none: it may run on a trainer's machine.
-func (s *Session) offersFiles() bool {
+func (s *Wizard) offersFiles() bool {
 	return s.features().Files != nil && s.Info.Drill == "" && s.HasEtcdAccess()
 }
 
 // listSnapshots searches for snapshots once a restore is selected: the search reads files on every node.
 func (c *Choose) listSnapshots() tea.Cmd {
-	if a, ok := c.current(); !ok || !a.needsSnapshot() || a.Verdict == backend.Blocked || c.snapAsked {
+	if a, ok := c.current(); !ok || !a.needsSnapshot() || a.Verdict == workflows.Blocked || c.snapAsked {
 		return nil
 	}
 	c.snapAsked = true

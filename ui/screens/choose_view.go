@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
@@ -16,6 +15,7 @@ import (
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/theme"
+	"github.com/novatui/novatui/workflows"
 )
 
 // Coach implements Screen.
@@ -35,7 +35,7 @@ func (c *Choose) coachOnObstacle() (msg.Msg, bool) {
 		return msg.M("ui.coach.collecting"), true
 	case c.planning != 0:
 		return msg.M("ui.coach.planning"), true
-	case a.Verdict == backend.Blocked && c.s.Verdict.Recommended.Procedure != nodeops.ProcedureNone:
+	case a.Verdict == workflows.Blocked && c.s.Verdict.Recommended.Procedure != nodeops.ProcedureNone:
 		return msg.M("ui.coach.blocked"), true
 	}
 	advice := c.s.buildAdvice()
@@ -124,7 +124,7 @@ func (c *Choose) fillPanel(panel widget.Panel, a fix, w, h int) widget.Panel {
 		return panel
 	}
 	var steps []string
-	if w >= detailFrom && h >= minPanelHeight && a.Verdict != backend.Blocked {
+	if w >= detailFrom && h >= minPanelHeight && a.Verdict != workflows.Blocked {
 		steps = s.buildAdvice().runbookSteps(a.Procedure, w)
 	}
 	target := block{lines: c.renderTarget(a, w, h-len(list)-reason.min)}
@@ -143,11 +143,11 @@ func (c *Choose) renderProcedures(w, h int) (lines []string, cut bool) {
 	rows := make([][]cell, len(list))
 	for i, a := range list {
 		l, word := advice.verdictLook(a.Assessed), advice.verdictWord(a.Assessed)
-		if a.Recommended && a.Verdict != backend.Blocked {
+		if a.Recommended && a.Verdict != workflows.Blocked {
 			l, word = look{theme.Leader, theme.Accent}, s.P.T("ui.verdict.recommended")
 		}
 		rows[i] = []cell{{text: advice.nameRow(a)}, {}, {}, {s.T.Glyph(l.mark) + " " + word, l.token}}
-		if a.isAdvice() || a.Verdict == backend.Blocked {
+		if a.isAdvice() || a.Verdict == workflows.Blocked {
 			continue
 		}
 		cols[1], cols[2] = column{title: s.P.T("ui.incident.col.loss")}, column{title: s.P.T("ui.incident.col.takes"), right: true, drop: 1}
@@ -177,7 +177,7 @@ func (c *Choose) renderTarget(a fix, w, h int) []string {
 	switch {
 	case (a.isAdvice() || a.Recommended) && s.Verdict.Recommended.LacksSnapshot && s.offersFiles():
 		return []string{text.Cut(s.paint().FormatKey(keys.File, "ui.picker.offer"), w)}
-	case a.isAdvice() || a.Verdict == backend.Blocked:
+	case a.isAdvice() || a.Verdict == workflows.Blocked:
 	case a.needsSnapshot() && c.pane == 0 && found && len(c.snapshots) > 0 && snapshot.Trusted() && !snapshot.Foreign:
 		return summarize("ui.plan.source", nodepath.Join(snapshot.Node, folderOf(snapshot)))
 	case a.needsSnapshot():

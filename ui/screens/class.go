@@ -22,7 +22,7 @@ import (
 
 // Class is the trainer's table: how each trainee is, and what can be done for him.
 type Class struct {
-	s       *Session
+	s       *Wizard
 	back    backend.Class
 	info    backend.ClassInfo
 	rows    []backend.Trainee
@@ -41,7 +41,7 @@ type (
 )
 
 // NewClass makes the screen.
-func NewClass(s *Session, back backend.Class) *Class {
+func NewClass(s *Wizard, back backend.Class) *Class {
 	info := back.About()
 	return &Class{s: s, back: back, info: info, rows: make([]backend.Trainee, len(info.Trainees)), busy: make([]msg.Msg, len(info.Trainees))}
 }

@@ -32,7 +32,7 @@ const (
 
 // Clusters lists the clusters that there are files of, each as it was last seen.
 type Clusters struct {
-	s     *Session
+	s     *Wizard
 	back  backend.Clusters
 	rows  []*glanced
 	at    int // among those that are shown
@@ -58,7 +58,7 @@ type (
 
 // NewClusters makes the list. The cursor begins at a cluster, or, where at is negative, at the
 // first one whose file can be used.
-func NewClusters(s *Session, back backend.Clusters, at int) *Clusters {
+func NewClusters(s *Wizard, back backend.Clusters, at int) *Clusters {
 	c := &Clusters{s: s, back: back}
 	c.query = rowquery.New(func(r *glanced) string { return r.Name + " " + r.Environment + " " + base(r.File) },
 		rowquery.By("clusters.col.cluster", func(r *glanced) string { return r.Name }),

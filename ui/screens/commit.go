@@ -19,7 +19,7 @@ import (
 
 // Commit asks a trainee what is wrong, then what he would do, and then says what the program thinks.
 type Commit struct {
-	s     *Session
+	s     *Wizard
 	asks  int // what is wrong, what to do; then it compares
 	at    int
 	cause string
@@ -33,7 +33,7 @@ const (
 )
 
 // NewCommit makes the screen.
-func NewCommit(s *Session) *Commit { return &Commit{s: s} }
+func NewCommit(s *Wizard) *Commit { return &Commit{s: s} }
 
 // Step implements Screen.
 func (c *Commit) Step() Step { return StepChoose }

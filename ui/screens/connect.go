@@ -16,7 +16,7 @@ import (
 
 // Connect opens a connection to every node and shows how far each is.
 type Connect struct {
-	s     *Session
+	s     *Wizard
 	links []*link
 	at    int
 	gone  bool // diagnose was opened
@@ -69,7 +69,7 @@ type (
 )
 
 // NewConnect makes the first screen.
-func NewConnect(s *Session) *Connect {
+func NewConnect(s *Wizard) *Connect {
 	c := &Connect{s: s}
 	c.actions = runActions{s: s, owner: c}
 	for _, n := range s.Info.Nodes {

@@ -21,7 +21,7 @@ import (
 // runActions resumes, rolls back and watches a stored run. The first screen and the History tab each own one, so both
 // ask the same questions and show the same refusals.
 type runActions struct {
-	s     *Session
+	s     *Wizard
 	owner Screen
 	// resuming, planning and attaching are the IDs of the runs for which the backend's response is pending.
 	resuming, planning, attaching string
@@ -146,7 +146,7 @@ type rollbackPlanned struct {
 }
 
 // planRollback asks for the plan to take a run back. It changes nothing.
-func (s *Session) planRollback(run string) tea.Cmd {
+func (s *Wizard) planRollback(run string) tea.Cmd {
 	req := backend.PlanRequest{Procedure: nodeops.ProcedureRollback, Run: run}
 	return s.Do(func(ctx context.Context) tea.Msg { return rollbackPlanned{run, requestPlan(ctx, s.Back, req)} })
 }

@@ -24,7 +24,7 @@ import (
 
 // Diagnose is the Cluster tab: the dashboard of a healthy cluster, or the members, the cause and the fixes of a broken one.
 type Diagnose struct {
-	s *Session
+	s *Wizard
 	// selected keeps the cursor on its member when a poll changes the order of the rows.
 	selected memberKey
 	chosen   bool // by the operator; else the first that is not healthy
@@ -37,7 +37,7 @@ type Diagnose struct {
 }
 
 // NewDiagnose makes the screen.
-func NewDiagnose(s *Session) *Diagnose {
+func NewDiagnose(s *Wizard) *Diagnose {
 	d := &Diagnose{s: s, query: newMemberQuery(s)}
 	d.fix = newFixPanel(s, d)
 	return d

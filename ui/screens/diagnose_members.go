@@ -15,7 +15,7 @@ import (
 	"github.com/novatui/novatui/workflows"
 )
 
-func newMemberQuery(s *Session) *rowquery.Query[member] {
+func newMemberQuery(s *Wizard) *rowquery.Query[member] {
 	state := func(r member) string { return formatStateCell(s.paint(), r).text }
 	return rowquery.New(func(r member) string { return r.node + " " + r.name + " " + state(r) },
 		rowquery.By("ui.col.node", func(r member) string { return r.node }), rowquery.By("ui.col.state", state),
@@ -24,7 +24,7 @@ func newMemberQuery(s *Session) *rowquery.Query[member] {
 }
 
 // listMembers returns the members in the state that the status band counts.
-func (s *Session) listMembers() []member {
+func (s *Wizard) listMembers() []member {
 	status := s.EvaluateStatus()
 	rows := judged(status.Facts, etcdops.Verdict{Members: status.Members})
 	for i := range rows {

@@ -210,7 +210,7 @@ func (d *Diagnose) buildTimeline() timeline.View {
 }
 
 // describeImpact returns what the users of Kubernetes notice, unless a poll has outdated the diagnosis.
-func (s *Session) describeImpact() msg.Msg {
+func (s *Wizard) describeImpact() msg.Msg {
 	if s.EvaluateStatus().Outdated {
 		return msg.Msg{}
 	}

@@ -18,7 +18,9 @@ import (
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/theme"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/report"
 )
 
 // drilling is the drill that goes on. As long as the trainee has not said what he thinks, the screens show him what
@@ -28,14 +30,14 @@ type drilling struct {
 	backend.Drill
 	trainer  backend.Trainer
 	verdict  etcdops.Verdict // the program's own
-	assessed []backend.Assessed
+	assessed []workflows.Assessed
 	left     []engine.RunInfo // repairs that did not end
 	graded   bool
 	story    overlay.Overlay // the last one that was shown
 }
 
 // Train makes the session one of a drill.
-func (s *Session) Train(t backend.Trainer) {
+func (s *Wizard) Train(t backend.Trainer) {
 	s.drill = &drilling{Drill: t.Drill(), trainer: t}
 	if a := s.drill.Attempt; s.drill.isBlind() && a.SeenMS == 0 && a.Hints == 0 { // who comes back has read it
 		s.brief()
@@ -48,7 +50,7 @@ func (d *drilling) isBlind() bool {
 }
 
 // Graded reports whether the drill is over, and its lab goes with the wizard.
-func (s *Session) Graded() bool { return s.drill != nil && s.drill.graded }
+func (s *Wizard) Graded() bool { return s.drill != nil && s.drill.graded }
 
 // describeGoal is what the drill wants, in the reader's language.
 func (d *drilling) describeGoal(p *text.Printer) msg.Msg {
@@ -59,7 +61,7 @@ func (d *drilling) describeGoal(p *text.Printer) msg.Msg {
 }
 
 // keep notes the progress of the drill, if there is one without a result.
-func (s *Session) keep() tea.Cmd {
+func (s *Wizard) keep() tea.Cmd {
 	d := s.drill
 	if d == nil || d.graded {
 		return nil
@@ -117,7 +119,7 @@ func (d *drilling) blindfold(m FactsCollected) FactsCollected {
 }
 
 // hint says a little more each time, by how the cluster is now. open shows it.
-func (s *Session) hint(open func(overlay.Overlay)) tea.Cmd {
+func (s *Wizard) hint(open func(overlay.Overlay)) tea.Cmd {
 	d := s.drill
 	d.Attempt.Hints = min(d.Attempt.Hints+1, drills.MostHints)
 	s.drill.recordLook(s.Now())
@@ -168,7 +170,7 @@ func (d *drilling) recordRun(procedure string) {
 }
 
 // recordReport notes what a report says of the cluster.
-func (d *drilling) recordReport(now time.Time, r backend.Report) {
+func (d *drilling) recordReport(now time.Time, r report.Summary) {
 	if d == nil || d.graded {
 		return
 	}
@@ -190,7 +192,7 @@ func (d *drilling) isMended(v etcdops.Verdict) bool {
 }
 
 // brief shows the story before anything else.
-func (s *Session) brief() {
+func (s *Wizard) brief() {
 	t := func() string { return s.drill.In(s.P.Lang()).Story }
 	s.drill.story = overlay.NewMenu(s.Kit, msg.M("drill.story.title"), s.drill.describeGoal(s.P), []overlay.Item{{Label: msg.M("drill.story.begin")}}).Show(func(w int) []string {
 		return slices.Concat([]string{""}, widget.Story(t(), w), []string{""})

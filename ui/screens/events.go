@@ -24,14 +24,14 @@ import (
 // eventsTab lists what has happened since the wizard was opened, and leads from a deletion to undelete.
 type eventsTab struct {
 	*rowquery.Query[monitor.Event]
-	s *Session
+	s *Wizard
 	// selected keeps the cursor on its event when newer ones arrive, so that a key acts on what was read.
 	selected monitor.Event
 	page     int
 }
 
 // NewEvents returns the Events screen.
-func NewEvents(s *Session) Screen { return &eventsTab{s: s} }
+func NewEvents(s *Wizard) Screen { return &eventsTab{s: s} }
 
 func (*eventsTab) Step() Step     { return StepChoose }
 func (*eventsTab) About() msg.Msg { return msg.M("ui.events.about") }

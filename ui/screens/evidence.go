@@ -29,12 +29,12 @@ type evidenceView struct {
 	probeAge time.Duration
 }
 
-func (s *Session) buildEvidence() evidenceView {
+func (s *Wizard) buildEvidence() evidenceView {
 	return evidenceView{Painter: s.paint(), facts: s.Facts, verdict: s.Verdict, blind: s.drill.isBlind(), probeAge: s.measureProbeAge()}
 }
 
 // measureProbeAge returns how long ago the nodes were probed.
-func (s *Session) measureProbeAge() time.Duration { return max(0, s.Now().Sub(s.Facts.CollectedAt)) }
+func (s *Wizard) measureProbeAge() time.Duration { return max(0, s.Now().Sub(s.Facts.CollectedAt)) }
 
 // renderMember returns everything that a member's state rests on, what decides first.
 func (v evidenceView) renderMember(r member, w int) []string {

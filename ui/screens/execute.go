@@ -16,12 +16,13 @@ import (
 	"github.com/novatui/novatui/ui/logpane"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/report"
 )
 
 // Execute shows a run: a pane for each node, the stages, the state of etcd. It
 // only looks; the run goes on whether it is looked at or not.
 type Execute struct {
-	s        *Session
+	s        *Wizard
 	run      backend.Run
 	progress runProgress
 	cursor   uint64 // in the run's events
@@ -42,7 +43,7 @@ type Execute struct {
 	reporting bool
 	// wantsReport keeps an enter that came while the report was written.
 	wantsReport bool
-	summary     *backend.Report // of a run that has ended well
+	summary     *report.Summary // of a run that has ended well
 	resuming    bool
 	undoing     bool // the plan of a rollback is being made
 	choice      int
@@ -76,7 +77,7 @@ type (
 	}
 	reported struct {
 		run    string
-		report backend.Report
+		report report.Summary
 		err    error
 	}
 )
@@ -91,7 +92,7 @@ const (
 )
 
 // NewExecute makes the screen of a run.
-func NewExecute(s *Session, plan engine.Plan, run backend.Run) *Execute {
+func NewExecute(s *Wizard, plan engine.Plan, run backend.Run) *Execute {
 	e := &Execute{
 		s: s, run: run, facts: s.Facts, verdict: s.Verdict, live: s.Facts, liveAt: s.FactsAt, reached: map[string]time.Time{},
 		stoppedAt: map[string]int{}, startedAt: map[string]int{}, addedAt: map[string]int{},

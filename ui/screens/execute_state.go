@@ -15,7 +15,7 @@ import (
 const stepRestoredAside planning.StepKind = "restored-aside"
 
 // RenderRunState returns what stopping the run on the screen would leave.
-func (s *Session) RenderRunState(w int) []string {
+func (s *Wizard) RenderRunState(w int) []string {
 	if e, ok := s.Top().(*Execute); ok {
 		return e.renderState(w)
 	}

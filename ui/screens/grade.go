@@ -22,7 +22,7 @@ type gradedDrill struct {
 
 // Grade is the end of a drill: what it was worth, and what the fault was about.
 type Grade struct {
-	s     *Session
+	s     *Wizard
 	grade drills.Grade
 	err   error
 	done  bool
@@ -31,7 +31,7 @@ type Grade struct {
 }
 
 // NewGrade makes the screen.
-func NewGrade(s *Session) *Grade { return &Grade{s: s} }
+func NewGrade(s *Wizard) *Grade { return &Grade{s: s} }
 
 // Step implements Screen.
 func (g *Grade) Step() Step { return StepReport }

@@ -30,7 +30,7 @@ const historyPage = 10
 // historyTab lists the runs of the cluster, and leads to their reports, resumes and rollbacks.
 type historyTab struct {
 	*rowquery.Query[runhistory.Run]
-	s       *Session
+	s       *Wizard
 	source  runhistory.Source
 	actions runActions
 
@@ -48,7 +48,7 @@ type runsListed struct {
 }
 
 // NewHistory returns the History screen. The session's backend must be a runhistory.Source.
-func NewHistory(s *Session) Screen {
+func NewHistory(s *Wizard) Screen {
 	h := &historyTab{Query: newRunQuery(s), s: s, source: s.features().History}
 	h.actions = runActions{s: s, owner: h}
 	return h
@@ -207,7 +207,7 @@ type storedReport struct {
 	started time.Time
 }
 
-func newStoredReport(s *Session, r report.Report) *storedReport {
+func newStoredReport(s *Wizard, r report.Report) *storedReport {
 	summary := r.Summary
 	summary.Markdown = r.Markdown(msg.New(s.P.Lang()))
 	summary.Todo = slices.Clone(summary.Todo)

@@ -110,7 +110,7 @@ var historyColumns = []historyColumn{
 }
 
 // newRunQuery returns the filter and the orders of the list, which begins with the newest run.
-func newRunQuery(s *Session) *rowquery.Query[runhistory.Run] {
+func newRunQuery(s *Wizard) *rowquery.Query[runhistory.Run] {
 	outcome := func(r runhistory.Run) string { return ansi.Strip(formatOutcome(s.paint(), r, s.Now())) }
 	return rowquery.New(
 		func(r runhistory.Run) string {

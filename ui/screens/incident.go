@@ -24,7 +24,7 @@ type mended struct {
 
 // tell copies the message for the incident chat, and shows it too: not every
 // terminal lets a program copy.
-func (s *Session) tell(i workflows.Incident) tea.Cmd {
+func (s *Wizard) tell(i workflows.Incident) tea.Cmd {
 	lines := i.Chat()
 	if s.IsOffline() {
 		lines = slices.Insert(lines, 0, msg.M("cmd.bundle.head", "cluster", s.Info.Name, "time", msg.Stamp(s.savedAt), "anonymized", false))

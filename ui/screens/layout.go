@@ -115,4 +115,4 @@ func wrapToFit(lines []string, w, h int) []string {
 }
 
 // paint returns what renders text in the session's language and theme.
-func (s *Session) paint() widget.Painter { return widget.Painter{Kit: s.Kit} }
+func (s *Wizard) paint() widget.Painter { return widget.Painter{Kit: s.Kit} }

@@ -28,7 +28,7 @@ type ShowManualPlan struct {
 }
 
 // ShowPlan opens the review of a plan.
-func (s *Session) ShowPlan(plan engine.Plan, req backend.PlanRequest) tea.Cmd {
+func (s *Wizard) ShowPlan(plan engine.Plan, req backend.PlanRequest) tea.Cmd {
 	if !plan.Manual {
 		return s.Push(NewReview(s, plan, req))
 	}
@@ -37,19 +37,19 @@ func (s *Session) ShowPlan(plan engine.Plan, req backend.PlanRequest) tea.Cmd {
 }
 
 // OpenChecks shows all preflight checks of a plan, with their evidence.
-func (s *Session) OpenChecks(plan engine.Plan) {
+func (s *Wizard) OpenChecks(plan engine.Plan) {
 	s.Open(overlay.NewViewer(s.Kit, msg.M("ui.guards.of", "procedure", plan.Title), func(w int) []string {
 		return s.buildEvidence().withGrounds(guardLines(s.paint(), plan.Guards, true, w), plan.Nodes, w)
 	}))
 }
 
 // RenderMembers returns the endpoint status table of a probe, without a cursor.
-func (s *Session) RenderMembers(p monitor.Probe, w int) []string {
+func (s *Wizard) RenderMembers(p monitor.Probe, w int) []string {
 	return renderMemberTable(s.paint(), judged(p.Facts, p.Verdict), -1, w)
 }
 
 // CanChange reports whether novatui itself may change the cluster.
-func (s *Session) CanChange() bool { return !s.Facts.Platform().Foreign() }
+func (s *Wizard) CanChange() bool { return !s.Facts.Platform().Foreign() }
 
 // HasEtcdAccess reports whether novatui can back up the cluster's etcd and plan a restore, or a rebuild of blank nodes.
-func (s *Session) HasEtcdAccess() bool { return s.Facts.Diagnosed() || s.Facts.IsBlank() }
+func (s *Wizard) HasEtcdAccess() bool { return s.Facts.Diagnosed() || s.Facts.IsBlank() }

@@ -47,7 +47,7 @@ type (
 
 // nodeKeys are what can be looked at on a node from the screens that show nodes. The shell of a lab's node is one of the
 // machine that has the lab, and not for those who come to a trainer.
-func (s *Session) nodeKeys() keys.Map {
+func (s *Wizard) nodeKeys() keys.Map {
 	m := keys.Map{{Action: keys.Log, Help: "ui.key.log"}, {Action: keys.Tables, Help: "ui.key.tables"}}
 	if !s.Seated() {
 		m = slices.Insert(m, 1, keys.Binding{Action: keys.Shell, Help: "ui.key.shell"})
@@ -56,7 +56,7 @@ func (s *Session) nodeKeys() keys.Map {
 }
 
 // lookAt does an action of nodeKeys.
-func (s *Session) lookAt(a keys.Action, node string) tea.Cmd {
+func (s *Wizard) lookAt(a keys.Action, node string) tea.Cmd {
 	if node == "" {
 		return nil // a member of which no node is known
 	}
@@ -75,7 +75,7 @@ func (s *Session) lookAt(a keys.Action, node string) tea.Cmd {
 }
 
 // FollowLog opens the log of a node and follows it until the view is closed.
-func (s *Session) FollowLog(node string) tea.Cmd {
+func (s *Wizard) FollowLog(node string) tea.Cmd {
 	view := overlay.NewLog(s.Kit, node)
 	s.Open(view)
 	return s.Do(func(ctx context.Context) tea.Msg {
@@ -94,7 +94,7 @@ type tables struct {
 }
 
 // showTables asks etcdctl on a node and shows its answer as it is.
-func (s *Session) showTables(node string) tea.Cmd {
+func (s *Wizard) showTables(node string) tea.Cmd {
 	t := &tables{}
 	v := overlay.NewViewer(s.Kit, msg.M("ui.tables.title", "node", node), func(w int) []string {
 		switch {
@@ -114,7 +114,7 @@ func (s *Session) showTables(node string) tea.Cmd {
 }
 
 // Handle takes the messages of what was opened on a node.
-func (s *Session) Handle(m tea.Msg) tea.Cmd {
+func (s *Wizard) Handle(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
 	case Tick, *polled, objectsDeleted, watchEnded:
 		return s.handlePolls(m)

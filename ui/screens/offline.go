@@ -15,7 +15,7 @@ import (
 
 // ShowRecording makes this the session of a saved diagnosis, and returns its first screen. What qualifies the diagnosis
 // is laid over it.
-func (s *Session) ShowRecording(r backend.Recording) Screen {
+func (s *Wizard) ShowRecording(r backend.Recording) Screen {
 	s.savedAt = r.At
 	if len(r.Runs) > 0 || !r.Difference.Zero() {
 		s.Open(overlay.NewViewer(s.Kit, msg.M("ui.offline.notes"), func(w int) []string {
@@ -33,10 +33,10 @@ func (s *Session) ShowRecording(r backend.Recording) Screen {
 }
 
 // IsOffline reports whether the diagnosis is a saved one.
-func (s *Session) IsOffline() bool { return !s.savedAt.IsZero() }
+func (s *Wizard) IsOffline() bool { return !s.savedAt.IsZero() }
 
 // DescribeTop returns the first sentence of the help. A screen's own speaks of a live cluster.
-func (s *Session) DescribeTop() msg.Msg {
+func (s *Wizard) DescribeTop() msg.Msg {
 	if s.IsOffline() {
 		return msg.M("cmd.bundle.offline")
 	}
@@ -44,7 +44,7 @@ func (s *Session) DescribeTop() msg.Msg {
 }
 
 // readClusterClock returns the time from which the age of a snapshot or a certificate is counted.
-func (s *Session) readClusterClock() time.Time {
+func (s *Wizard) readClusterClock() time.Time {
 	if s.IsOffline() {
 		return s.savedAt.In(s.Now().Location())
 	}
@@ -52,7 +52,7 @@ func (s *Session) readClusterClock() time.Time {
 }
 
 // dropLiveKeys removes the keys that need a cluster if the diagnosis is a saved one.
-func (s *Session) dropLiveKeys(bindings keys.Map) keys.Map {
+func (s *Wizard) dropLiveKeys(bindings keys.Map) keys.Map {
 	live := []keys.Action{keys.Again, keys.Shell, keys.Tables, keys.Other, keys.SavePane}
 	return slices.DeleteFunc(bindings, func(b keys.Binding) bool { return s.IsOffline() && slices.Contains(live, b.Action) })
 }

@@ -30,13 +30,13 @@ func requestPlan(ctx context.Context, back backend.Backend, req backend.PlanRequ
 }
 
 // explainFailure returns the sheet that says why there is no plan.
-func (p planned) explainFailure(s *Session) overlay.Overlay {
+func (p planned) explainFailure(s *Wizard) overlay.Overlay {
 	return refusal(s, msg.M("ui.choose.plan-failed", "procedure", procedureName(p.req.Procedure)), p.err)
 }
 
 // refusal shows why something was not begun, and that nothing was changed
 // when the engine says so.
-func refusal(s *Session, title msg.Msg, err error) overlay.Overlay {
+func refusal(s *Wizard, title msg.Msg, err error) overlay.Overlay {
 	return overlay.NewViewer(s.Kit, title, func(w int) []string {
 		if refused := new(engine.RefusedError); errors.As(err, &refused) && len(refused.Findings) > 0 {
 			findings := slices.Clone(refused.Findings)
@@ -61,7 +61,7 @@ func refusal(s *Session, title msg.Msg, err error) overlay.Overlay {
 // refused says why something was not begun. When somebody else holds the
 // cluster and gives no sign of life, it offers to take the cluster over, after
 // its name was typed; again is then what was refused.
-func refused(s *Session, title msg.Msg, err error, again func() tea.Cmd) overlay.Overlay {
+func refused(s *Wizard, title msg.Msg, err error, again func() tea.Cmd) overlay.Overlay {
 	var held *engine.LockedError
 	taker := s.features().Taker
 	if !errors.As(err, &held) || !held.Stale || taker == nil {

@@ -68,7 +68,7 @@ type polled struct {
 func (p *polled) KeepsFrame() bool { return !p.urgent }
 
 // startPoll runs a request unless the same one is still waiting for its response.
-func (s *Session) startPoll(key pollKey, request func(context.Context) recordFunc) tea.Cmd {
+func (s *Wizard) startPoll(key pollKey, request func(context.Context) recordFunc) tea.Cmd {
 	p := s.polls()
 	if p.inFlight[key] {
 		return nil
@@ -77,7 +77,7 @@ func (s *Session) startPoll(key pollKey, request func(context.Context) recordFun
 	return s.Do(func(ctx context.Context) tea.Msg { return &polled{from: p, key: key, record: request(ctx)} })
 }
 
-func (s *Session) polls() *polling {
+func (s *Wizard) polls() *polling {
 	if s.polling == nil {
 		s.polling = &polling{inFlight: map[pollKey]bool{}}
 	}
@@ -85,7 +85,7 @@ func (s *Session) polls() *polling {
 }
 
 // handlePolls polls on every tick, and records the responses.
-func (s *Session) handlePolls(m tea.Msg) tea.Cmd {
+func (s *Wizard) handlePolls(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
 	case Tick:
 		return tea.Batch(s.pollMembers(), s.watchDeletions())
@@ -102,7 +102,7 @@ func (s *Session) handlePolls(m tea.Msg) tea.Cmd {
 }
 
 // pollMembers polls each member by itself, so that one that hangs delays no other. A run polls for itself.
-func (s *Session) pollMembers() tea.Cmd {
+func (s *Wizard) pollMembers() tea.Cmd {
 	source := s.features().Monitor
 	if source == nil || !s.HaveFacts || s.Running || s.Graded() {
 		return nil
@@ -148,7 +148,7 @@ func (s *Session) pollMembers() tea.Cmd {
 }
 
 // measureUsage has the agent on a node find out what fills its database.
-func (s *Session) measureUsage(node string) tea.Cmd {
+func (s *Wizard) measureUsage(node string) tea.Cmd {
 	source := s.features().Monitor
 	n, found := s.polls().UpdateFacts(s.Facts).NodeByName(node)
 	if source == nil || !found {
@@ -162,15 +162,15 @@ func (s *Session) measureUsage(node string) tea.Cmd {
 }
 
 // EvaluateStatus returns the state that the status band shows.
-func (s *Session) EvaluateStatus() monitor.Status {
+func (s *Wizard) EvaluateStatus() monitor.Status {
 	return s.polls().Evaluate(s.Facts, s.Verdict, s.FactsAt)
 }
 
 // IsHealthy reports whether the status band says so.
-func (s *Session) IsHealthy() bool { return s.EvaluateStatus().State == monitor.Healthy }
+func (s *Wizard) IsHealthy() bool { return s.EvaluateStatus().State == monitor.Healthy }
 
 // chooseRefreshInterval returns how old a diagnosis may get.
-func (s *Session) chooseRefreshInterval() time.Duration {
+func (s *Wizard) chooseRefreshInterval() time.Duration {
 	if s.repair.decision == workflows.Settle && s.CollectErr == nil {
 		return workflows.SettleInterval
 	}
@@ -188,7 +188,7 @@ func (s *Session) chooseRefreshInterval() time.Duration {
 
 // RenderStatusBand returns the line with the cluster's state and the age of the data. It is empty where there is no
 // diagnosis, during a run, and while a trainee has yet to name the fault.
-func (s *Session) RenderStatusBand(w int) string {
+func (s *Wizard) RenderStatusBand(w int) string {
 	if s.Manual != nil {
 		if band := s.Manual.RenderBand(w); band != "" {
 			return band
@@ -205,6 +205,6 @@ func (s *Session) RenderStatusBand(w int) string {
 }
 
 // HasSeenDeletion reports whether an object was seen to be deleted after a time.
-func (s *Session) HasSeenDeletion(after time.Time) bool {
+func (s *Wizard) HasSeenDeletion(after time.Time) bool {
 	return slices.ContainsFunc(s.polls().Events(), func(e monitor.Event) bool { return e.IsDeletion() && e.At.After(after) })
 }

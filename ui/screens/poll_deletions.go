@@ -40,7 +40,7 @@ type (
 )
 
 // watchDeletions keeps one watch open on a healthy member. There is none during a run: etcd would wait for it to stop.
-func (s *Session) watchDeletions() tea.Cmd {
+func (s *Wizard) watchDeletions() tea.Cmd {
 	source, w := s.features().Deletions, s.deletions
 	if source == nil {
 		return nil
@@ -66,7 +66,7 @@ func (s *Session) watchDeletions() tea.Cmd {
 }
 
 // CloseWatch ends the watch for deletions until the next tick.
-func (s *Session) CloseWatch() {
+func (s *Wizard) CloseWatch() {
 	if s.deletions != nil {
 		s.deletions.cancel()
 	}
@@ -77,7 +77,7 @@ func (s *Session) CloseWatch() {
 func (objectsDeleted) KeepsFrame() bool { return true }
 
 // describeWatch says whether deletions are being seen.
-func (s *Session) describeWatch() (theme.Token, msg.Msg) {
+func (s *Wizard) describeWatch() (theme.Token, msg.Msg) {
 	switch w := s.deletions; {
 	case w == nil:
 		return theme.Warn, msg.M("ui.events.unwatched")
@@ -89,6 +89,6 @@ func (s *Session) describeWatch() (theme.Token, msg.Msg) {
 	return theme.Dim, msg.M("ui.events.watched", "prefix", s.Facts.Platform().Traits().Registry)
 }
 
-func (s *Session) listEvents() []monitor.Event {
+func (s *Wizard) listEvents() []monitor.Event {
 	return dashboard.ListEvents(&s.polls().Monitor, s.polls().logEvents)
 }

@@ -16,12 +16,13 @@ import (
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/theme"
+	"github.com/novatui/novatui/workflows/report"
 )
 
 // Report is the end: what was proved, what was done, what is left to do.
 type Report struct {
-	s      *Session
-	report backend.Report
+	s      *Wizard
+	report report.Summary
 	run    string
 	after  time.Duration // since the wizard was opened
 	// isStored marks a report from the history, with which no repair continues.
@@ -40,7 +41,7 @@ type todoPlanned struct {
 }
 
 // NewReport makes the screen.
-func NewReport(s *Session, r backend.Report, run string) *Report {
+func NewReport(s *Wizard, r report.Summary, run string) *Report {
 	screen := &Report{s: s, report: r, run: run, after: s.Now().Sub(s.Opened)}
 	screen.todo = screen.chooseFirstTask()
 	return screen
@@ -90,8 +91,8 @@ func (r *Report) Update(m tea.Msg) tea.Cmd {
 }
 
 // startable are the things to do that a procedure can begin.
-func (r *Report) startable() []backend.Todo {
-	return slices.DeleteFunc(slices.Clone(r.report.Todo), func(t backend.Todo) bool { return !canStart(t) })
+func (r *Report) startable() []report.Todo {
+	return slices.DeleteFunc(slices.Clone(r.report.Todo), func(t report.Todo) bool { return !canStart(t) })
 }
 
 // Keys implements Screen.
@@ -179,7 +180,7 @@ func (r *Report) start() tea.Cmd {
 	return r.plan(t, nil)
 }
 
-func (r *Report) plan(t backend.Todo, deleteNodes []string) tea.Cmd {
+func (r *Report) plan(t report.Todo, deleteNodes []string) tea.Cmd {
 	r.planning = true
 	req := backend.PlanRequest{Procedure: t.Procedure, Nodes: t.Nodes, Run: t.Run, DeleteNodes: deleteNodes}
 	run := r.run
@@ -228,10 +229,10 @@ func (r *Report) Lines(w, h int) []string {
 
 // canStart reports whether the report plans a to-do itself. The next fix is planned from a fresh diagnosis instead,
 // because the report's may have seen components that were still starting.
-func canStart(t backend.Todo) bool { return t.Procedure != "" && !isRecommendation(t) }
+func canStart(t report.Todo) bool { return t.Procedure != "" && !isRecommendation(t) }
 
 // isRecommendation reports whether a to-do is the fix that the diagnosis after the run has recommended.
-func isRecommendation(t backend.Todo) bool { return t.Text.ID == "report.todo.procedure" }
+func isRecommendation(t report.Todo) bool { return t.Text.ID == "report.todo.procedure" }
 
 // markdown is the report file as it was written. Its commands stand between backquotes.
 func (r *Report) markdown(w int) []string {

@@ -22,7 +22,7 @@ import (
 // Review shows a plan before anything happens: every stage with its exact
 // commands, what the guards say, what is kept and what is lost.
 type Review struct {
-	s    *Session
+	s    *Wizard
 	plan engine.Plan
 	req  backend.PlanRequest
 	// source is read from the plan once, because that parses all its facts.
@@ -46,7 +46,7 @@ type Review struct {
 }
 
 // NewReview makes the screen for a plan.
-func NewReview(s *Session, plan engine.Plan, req backend.PlanRequest) *Review {
+func NewReview(s *Wizard, plan engine.Plan, req backend.PlanRequest) *Review {
 	return &Review{s: s, plan: plan, req: req, source: findSource(plan, req), recommended: workflows.IsRecommended(plan)}
 }
 

@@ -33,16 +33,16 @@ type toldTrainer struct {
 }
 
 // Sit makes the session the one of a trainee with a trainer.
-func (s *Session) Sit(t backend.Seated) { s.seat = &seat{trainer: t, heard: t.Heard()} }
+func (s *Wizard) Sit(t backend.Seated) { s.seat = &seat{trainer: t, heard: t.Heard()} }
 
 // Seated reports whether a trainer hosts the drill: then nothing may lead out of it.
-func (s *Session) Seated() bool { return s.seat != nil }
+func (s *Wizard) Seated() bool { return s.seat != nil }
 
 // Halted reports whether the trainer has paused: then no key counts.
-func (s *Session) Halted() bool { return s.seat != nil && !s.seat.halted.IsZero() }
+func (s *Wizard) Halted() bool { return s.seat != nil && !s.seat.halted.IsZero() }
 
 // Typed notes a key for the trainer, but none of an answer that may be a secret.
-func (s *Session) Typed(k tea.KeyPressMsg) {
+func (s *Wizard) Typed(k tea.KeyPressMsg) {
 	if s.seat == nil {
 		return
 	}
@@ -56,7 +56,7 @@ func (s *Session) Typed(k tea.KeyPressMsg) {
 }
 
 // TellTrainer says how far the trainee is. The answer of one look is waited for before the next.
-func (s *Session) TellTrainer() tea.Cmd {
+func (s *Wizard) TellTrainer() tea.Cmd {
 	if s.seat == nil || s.drill == nil || s.seat.telling {
 		return nil
 	}
@@ -74,7 +74,7 @@ func (s *Session) TellTrainer() tea.Cmd {
 }
 
 // whereabouts is how far the trainee is.
-func (s *Session) whereabouts() string {
+func (s *Wizard) whereabouts() string {
 	top, open := s.Overlays.Top()
 	_, answers := s.Top().(*Commit)
 	switch {
@@ -95,7 +95,7 @@ func (s *Session) whereabouts() string {
 }
 
 // hear does what the trainer wants. A trainer who cannot be heard changes nothing.
-func (s *Session) hear(m toldTrainer) tea.Cmd {
+func (s *Wizard) hear(m toldTrainer) tea.Cmd {
 	t := s.seat
 	t.telling = false
 	if m.err != nil {
@@ -117,10 +117,10 @@ func (s *Session) hear(m toldTrainer) tea.Cmd {
 }
 
 // appear shows what the trainee has not asked for: the keys that he is pressing are not meant for it.
-func (s *Session) appear(o overlay.Overlay) { s.Overlays.OpenByItself(o, s.Now()) }
+func (s *Wizard) appear(o overlay.Overlay) { s.Overlays.OpenByItself(o, s.Now()) }
 
 // halt stops the drill while the trainer speaks, and the run that goes on with it. The time does not count.
-func (s *Session) halt(paused bool) tea.Cmd {
+func (s *Wizard) halt(paused bool) tea.Cmd {
 	t := s.seat
 	switch {
 	case paused && t.halted.IsZero():
@@ -135,7 +135,7 @@ func (s *Session) halt(paused bool) tea.Cmd {
 
 // struck begins with the cluster anew, because the trainer has broken it again. Whoever has his result
 // already begins another attempt.
-func (s *Session) struck() tea.Cmd {
+func (s *Wizard) struck() tea.Cmd {
 	d := s.drill
 	if d.graded {
 		d.graded, d.Attempt = false, drills.Attempt{Drill: d.Attempt.Drill, At: s.Now().UTC()}
@@ -152,9 +152,9 @@ func (s *Session) struck() tea.Cmd {
 }
 
 // Halt is what a trainee sees while the trainer has paused.
-func (s *Session) Halt() overlay.Overlay { return halt{s} }
+func (s *Wizard) Halt() overlay.Overlay { return halt{s} }
 
-type halt struct{ s *Session }
+type halt struct{ s *Wizard }
 
 // Title implements overlay.Overlay.
 func (halt) Title() msg.Msg { return msg.M("host.halt.title") }

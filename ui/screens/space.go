@@ -20,7 +20,7 @@ import (
 // space shows what fills the database, and leads to a defragmentation.
 type space struct {
 	*rowquery.Query[dashboard.RankedRow]
-	s        *Session
+	s        *Wizard
 	planning bool
 	// focus is a ranking, and at a row of it.
 	focus, at int
@@ -30,7 +30,7 @@ type space struct {
 type defragPlanned struct{ planned }
 
 // NewSpace returns the Space screen.
-func NewSpace(s *Session) Screen {
+func NewSpace(s *Wizard) Screen {
 	name := func(r dashboard.RankedRow) string { return r.Name }
 	return &space{s: s, Query: rowquery.New(name,
 		rowquery.By("ui.col.name", name), rowquery.By("ui.col.objects", func(r dashboard.RankedRow) int64 { return -r.Objects }))}

@@ -16,7 +16,7 @@ import (
 )
 
 // askUnfinished asks for the runs that did not end; Connect takes the answer.
-func (s *Session) askUnfinished() tea.Cmd {
+func (s *Wizard) askUnfinished() tea.Cmd {
 	return s.Do(func(ctx context.Context) tea.Msg {
 		runs, err := s.Back.Unfinished(ctx)
 		return unfinishedRuns{runs: runs, err: err}
@@ -24,7 +24,7 @@ func (s *Session) askUnfinished() tea.Cmd {
 }
 
 // setUnfinished keeps the runs with the one that the screens speak of first. Without a verdict, that is the newest.
-func (s *Session) setUnfinished(runs []engine.RunInfo) {
+func (s *Wizard) setUnfinished(runs []engine.RunInfo) {
 	if s.Unfinished = runs; s.HaveFacts {
 		s.Unfinished = workflows.JudgeRuns(runs, s.Facts, s.Verdict)
 	}
@@ -32,7 +32,7 @@ func (s *Session) setUnfinished(runs []engine.RunInfo) {
 
 // halfDone is the unfinished run that has to be decided on before another procedure can be thought of. In a healthy
 // cluster there is nothing to go on with.
-func (s *Session) halfDone() (run engine.RunInfo, half bool) {
+func (s *Wizard) halfDone() (run engine.RunInfo, half bool) {
 	if len(s.Unfinished) == 0 {
 		return run, false
 	}
@@ -42,16 +42,16 @@ func (s *Session) halfDone() (run engine.RunInfo, half bool) {
 
 // healed reports whether the cluster is healthy although a run has not come to its end, and shows
 // nothing that the run has left half done.
-func (s *Session) healed() bool {
+func (s *Wizard) healed() bool {
 	return len(s.Unfinished) > 0 && !s.Unfinished[0].Active && s.HaveFacts &&
 		!workflows.HalfDone(nodeops.Procedure(s.Unfinished[0].Procedure), s.Facts, s.Verdict)
 }
 
 // underway reports whether another process works on the cluster now.
-func (s *Session) underway() bool { return len(s.Unfinished) > 0 && s.Unfinished[0].Active }
+func (s *Wizard) underway() bool { return len(s.Unfinished) > 0 && s.Unfinished[0].Active }
 
 // underwayLines say what it is doing, the first sentence louder than the rest.
-func (s *Session) underwayLines(w, most int) []string {
+func (s *Wizard) underwayLines(w, most int) []string {
 	var out []string
 	for i, said := range TellRun(s.P, s.Unfinished[0], s.Now()) {
 		token := theme.Plain

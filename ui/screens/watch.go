@@ -27,7 +27,7 @@ type watching struct {
 }
 
 // NewWatch makes the screen of a run of another process.
-func NewWatch(s *Session, plan engine.Plan, run backend.Run, here bool) *Watch {
+func NewWatch(s *Wizard, plan engine.Plan, run backend.Run, here bool) *Watch {
 	return &Watch{Execute: NewExecute(s, plan, run), here: here}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
@@ -150,7 +151,7 @@ func (b *Backend) checkStaging(ctx context.Context) error {
 }
 
 // Collect implements backend.Backend.
-func (b *Backend) Collect(ctx context.Context) (etcdops.Facts, etcdops.Verdict, []backend.Assessed, error) {
+func (b *Backend) Collect(ctx context.Context) (etcdops.Facts, etcdops.Verdict, []workflows.Assessed, error) {
 	if err := b.checkEnded(ctx, false); err != nil {
 		return etcdops.Facts{}, etcdops.Verdict{}, nil, err
 	}

@@ -96,7 +96,7 @@ func (d Driver) play(ctx context.Context, s drills.Scenario, desk *session.Desk,
 }
 
 // repair runs what is recommended, or the scenario's own repair where that is left to a person.
-func (d Driver) repair(ctx context.Context, desk *session.Desk, v etcdops.Verdict, assessed []backend.Assessed, s drills.Scenario) error {
+func (d Driver) repair(ctx context.Context, desk *session.Desk, v etcdops.Verdict, assessed []workflows.Assessed, s drills.Scenario) error {
 	runs, err := desk.Unfinished(ctx)
 	switch {
 	case err != nil || len(runs) == 0:
@@ -224,7 +224,7 @@ func solve(s drills.Scenario, v etcdops.Verdict) (cause, procedure string, err e
 }
 
 // chooseRepair returns the recommended repair, or the scenario's own where that is left to a person.
-func chooseRepair(s drills.Scenario, v etcdops.Verdict, assessed []backend.Assessed) backend.PlanRequest {
+func chooseRepair(s drills.Scenario, v etcdops.Verdict, assessed []workflows.Assessed) backend.PlanRequest {
 	r := backend.PlanRequest{Procedure: v.Recommended.Procedure, Nodes: v.Recommended.Nodes, Recovery: v.Recommended.Recovery}
 	if r.Procedure == nodeops.ProcedureFixCause {
 		r.Procedure = nodeops.Procedure(s.Repairs[0])

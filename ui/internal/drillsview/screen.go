@@ -30,7 +30,7 @@ const (
 )
 
 type screen struct {
-	s      *screens.Session
+	s      *screens.Wizard
 	source feature.Launcher
 	listed
 	*rowquery.Query[drills.Scenario]
@@ -46,7 +46,7 @@ type listed struct {
 }
 
 // New returns the Drills screen. The session's backend must be a feature.Launcher.
-func New(s *screens.Session) screens.Screen {
+func New(s *screens.Wizard) screens.Screen {
 	p := &screen{s: s, source: feature.Resolve(s.Back).Launcher}
 	p.Query = rowquery.New(func(d drills.Scenario) string { return d.Name + " " + d.In(s.P.Lang()).Title },
 		rowquery.By("ui.drills.col.name", func(d drills.Scenario) string { return d.Name }),

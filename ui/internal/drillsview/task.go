@@ -27,7 +27,7 @@ const (
 
 // taskScreen is the whole drill of a task up to its score: the story, the shell, the quiz and the state of the lab.
 type taskScreen struct {
-	s    *screens.Session
+	s    *screens.Wizard
 	back feature.TaskTrainer
 	backend.Drill
 	phase phase
@@ -55,7 +55,7 @@ type (
 )
 
 // NewTask returns the first screen of a drill that has a task.
-func NewTask(s *screens.Session, back feature.TaskTrainer) screens.Screen {
+func NewTask(s *screens.Wizard, back feature.TaskTrainer) screens.Screen {
 	p := &taskScreen{s: s, back: back, Drill: back.Drill()}
 	if p.Guided || p.Attempt.DecidedMS > 0 {
 		p.phase = fixing

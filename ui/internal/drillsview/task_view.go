@@ -100,7 +100,7 @@ func (p *taskScreen) renderHints(w int) (lines []string) {
 }
 
 // renderText wraps a message, with each command to paste on a line of its own.
-func renderText(s *screens.Session, token theme.Token, m msg.Msg, w int) (lines []string) {
+func renderText(s *screens.Wizard, token theme.Token, m msg.Msg, w int) (lines []string) {
 	for _, block := range msg.Split(msg.New(s.P.Lang()).Marked().S(m)) {
 		style := token
 		if block.Command {

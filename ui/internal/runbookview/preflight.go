@@ -27,7 +27,7 @@ const checksLast = 30 * time.Second
 
 // preflight shows the checks and the losses of a manual plan. It shows none of its commands.
 type preflight struct {
-	s     *screens.Session
+	s     *screens.Wizard
 	guide backend.Guide
 	plan  workflows.Opened
 	// overrides are the phrases that were typed, by the IDs of their checks.
@@ -46,7 +46,7 @@ type replanned struct {
 }
 
 // Open shows the preflight checks of a manual plan.
-func Open(s *screens.Session, plan engine.Plan) tea.Cmd {
+func Open(s *screens.Wizard, plan engine.Plan) tea.Cmd {
 	guide := feature.Resolve(s.Back).Guide
 	opened, err := workflows.Open(plan)
 	if err == nil && s.IsOffline() {
@@ -284,7 +284,7 @@ func renderTerms(v planterms.View, w int) []string {
 }
 
 // showText shows a runbook that cannot be observed, or the checks that block it.
-func showText(s *screens.Session, plan workflows.Opened) {
+func showText(s *screens.Wizard, plan workflows.Opened) {
 	if slices.ContainsFunc(plan.Guards, engine.Finding.Stops) {
 		s.OpenChecks(plan.Plan)
 		return

@@ -22,7 +22,7 @@ import (
 // screen shows the steps. It is the session's Manual until it is finished or abandoned, and observes while other
 // screens are on top.
 type screen struct {
-	s       *screens.Session
+	s       *screens.Wizard
 	guide   backend.Guide
 	plan    workflows.Opened
 	tracker *monitor.Tracker
@@ -51,7 +51,7 @@ type saved struct {
 
 // begin shows the steps of a plan, starts to observe, and saves the commands: they cannot be planned again once the
 // cluster is half repaired.
-func begin(s *screens.Session, guide backend.Guide, plan workflows.Opened) tea.Cmd {
+func begin(s *screens.Wizard, guide backend.Guide, plan workflows.Opened) tea.Cmd {
 	if earlier, ok := s.Manual.(*screen); ok {
 		earlier.stop()
 	}

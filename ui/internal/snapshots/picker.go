@@ -19,6 +19,7 @@ import (
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/screens"
+	"github.com/novatui/novatui/workflows"
 )
 
 // picker chooses a backup on this machine, and plans a restore from it. The path is always being typed: its directory
@@ -27,7 +28,7 @@ import (
 // The file picker of Bubbles does not fit: it takes no typed path, prints names unescaped, and reads the disk in View,
 // where a share that does not respond would freeze the wizard.
 type picker struct {
-	s       *screens.Session
+	s       *screens.Wizard
 	files   snapshotview.Files
 	request backend.PlanRequest // without its snapshot
 	path    overlay.Editor
@@ -43,12 +44,12 @@ type picker struct {
 }
 
 // NewPicker returns the screen. The session's backend must be a snapshotview.Files.
-func NewPicker(s *screens.Session, rebuild bool) screens.Screen {
+func NewPicker(s *screens.Wizard, rebuild bool) screens.Screen {
 	p := &picker{s: s, files: feature.Resolve(s.Back).Files, request: backend.PlanRequest{Procedure: nodeops.ProcedureRestore}}
 	if rebuild {
 		p.request.Procedure = nodeops.ProcedureRebuild
 	}
-	if at := slices.IndexFunc(s.Assessed, func(a backend.Assessed) bool { return a.Procedure == p.request.Procedure }); at >= 0 {
+	if at := slices.IndexFunc(s.Assessed, func(a workflows.Assessed) bool { return a.Procedure == p.request.Procedure }); at >= 0 {
 		p.request.Gone = s.Assessed[at].Gone
 	}
 	if dir, err := os.Getwd(); err == nil {

@@ -33,7 +33,7 @@ const (
 const listLasts = time.Minute
 
 type screen struct {
-	s      *screens.Session
+	s      *screens.Wizard
 	source snapshotview.Source
 	// historian is nil if the backend cannot replay WALs.
 	historian                snapshotview.Historian
@@ -60,7 +60,7 @@ type screen struct {
 }
 
 // New returns the Snapshots screen. The session's backend must be a snapshotview.Source.
-func New(s *screens.Session) screens.Screen {
+func New(s *screens.Wizard) screens.Screen {
 	features := feature.Resolve(s.Back)
 	p := &screen{
 		s: s, source: features.Snapshots, historian: features.Historian, canRehearse: features.Launcher != nil, canPickFile: features.Files != nil,
@@ -107,7 +107,7 @@ type jobDone struct {
 	apply apply
 }
 
-func newJob(s *screens.Session, label msg.Msg, work func(context.Context) apply) (j *job, cmd tea.Cmd) {
+func newJob(s *screens.Wizard, label msg.Msg, work func(context.Context) apply) (j *job, cmd tea.Cmd) {
 	j = &job{label: label, started: s.Now()}
 	cmd, j.cancel = s.DoCancellable(func(ctx context.Context) tea.Msg { return jobDone{j, work(ctx)} })
 	return j, cmd

@@ -1,7 +1,7 @@
 // Package screens holds the screens of the wizard: connect, diagnose, choose,
 // review, execute, report. A screen keeps what it shows, handles messages and
 // actions, and renders lines; it never waits. Everything slow goes through
-// Session.Do into a tea.Cmd.
+// Wizard.Do into a tea.Cmd.
 package screens
 
 import (
@@ -78,8 +78,8 @@ type Typist interface {
 // Waiter is a screen that sometimes waits for its content. The keys that it does not offer then are kept for it.
 type Waiter interface{ IsWaiting() bool }
 
-// Session is what all screens share. It belongs to the program's Update.
-type Session struct {
+// Wizard is what all screens share. It belongs to the program's Update.
+type Wizard struct {
 	overlay.Kit
 	Back     backend.Backend
 	Info     backend.ClusterInfo
@@ -119,7 +119,7 @@ type Session struct {
 
 	Facts     etcdops.Facts
 	Verdict   etcdops.Verdict
-	Assessed  []backend.Assessed
+	Assessed  []workflows.Assessed
 	HaveFacts bool
 	// telling are the lines of each node's log that mean something.
 	telling map[string]logtail.Tail
@@ -158,7 +158,7 @@ type (
 	FactsCollected struct {
 		Facts    etcdops.Facts
 		Verdict  etcdops.Verdict
-		Assessed []backend.Assessed
+		Assessed []workflows.Assessed
 		Err      error
 	}
 	// Saved says where a file was written.
@@ -169,7 +169,7 @@ type (
 )
 
 // DoCancellable is Do for work that the operator can cancel.
-func (s *Session) DoCancellable(work func(context.Context) tea.Msg) (tea.Cmd, context.CancelFunc) {
+func (s *Wizard) DoCancellable(work func(context.Context) tea.Msg) (tea.Cmd, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(context.Background())
 	return s.Do(func(wizard context.Context) tea.Msg {
 		defer cancel()
@@ -179,26 +179,26 @@ func (s *Session) DoCancellable(work func(context.Context) tea.Msg) (tea.Cmd, co
 }
 
 // Top is the screen that is shown.
-func (s *Session) Top() Screen { return s.stack[len(s.stack)-1] }
+func (s *Wizard) Top() Screen { return s.stack[len(s.stack)-1] }
 
 // Stack is every screen, the shown one last.
-func (s *Session) Stack() []Screen { return s.stack }
+func (s *Wizard) Stack() []Screen { return s.stack }
 
 // Push shows a screen on top.
-func (s *Session) Push(sc Screen) tea.Cmd {
+func (s *Wizard) Push(sc Screen) tea.Cmd {
 	s.stack = append(s.stack, sc)
 	return sc.Init()
 }
 
 // Pop goes back one screen; the first one stays.
-func (s *Session) Pop() {
+func (s *Wizard) Pop() {
 	if len(s.stack) > 1 {
 		s.stack = s.stack[:len(s.stack)-1]
 	}
 }
 
 // BackTo takes off screens until the one of a step is on top, if there is one.
-func (s *Session) BackTo(step Step) {
+func (s *Wizard) BackTo(step Step) {
 	for i := len(s.stack) - 1; i >= 0; i-- {
 		if s.stack[i].Step() == step {
 			s.stack = s.stack[:i+1]
@@ -208,15 +208,15 @@ func (s *Session) BackTo(step Step) {
 }
 
 // Flash shows a sentence in the footer for a while.
-func (s *Session) Flash(m msg.Msg) { s.flash = flash{text: m, at: s.Now()} }
+func (s *Wizard) Flash(m msg.Msg) { s.flash = flash{text: m, at: s.Now()} }
 
 // flashWhile is Flash for a sentence that can stop being true.
-func (s *Session) flashWhile(m msg.Msg, isTrue func() bool) {
+func (s *Wizard) flashWhile(m msg.Msg, isTrue func() bool) {
 	s.flash = flash{text: m, at: s.Now(), isTrue: isTrue}
 }
 
 // flashUntilDiagnosed says that a key has to wait for the next diagnosis.
-func (s *Session) flashUntilDiagnosed() {
+func (s *Wizard) flashUntilDiagnosed() {
 	s.flashWhile(msg.M("ui.diagnose.not-yet"), func() bool { return !s.HaveFacts || s.EvaluateStatus().Superseded })
 }
 
@@ -231,12 +231,12 @@ type flash struct {
 const flashFor = 8 * time.Second
 
 // Flashing is the sentence to show in the footer now.
-func (s *Session) Flashing() (msg.Msg, bool) {
+func (s *Wizard) Flashing() (msg.Msg, bool) {
 	return s.flash.text, !s.flash.text.Zero() && s.Now().Sub(s.flash.at) < flashFor && (s.flash.isTrue == nil || s.flash.isTrue())
 }
 
 // Collect looks at the cluster again, unless that is being done already.
-func (s *Session) Collect() tea.Cmd {
+func (s *Wizard) Collect() tea.Cmd {
 	if s.collecting {
 		return nil
 	}
@@ -249,7 +249,7 @@ func (s *Session) Collect() tea.Cmd {
 
 // LookAgain is Collect for an operator who wants it: the screen says at once that it looks, and what he has changed in
 // the cluster file counts.
-func (s *Session) LookAgain() tea.Cmd {
+func (s *Wizard) LookAgain() tea.Cmd {
 	tried := s.triedAt
 	s.flashWhile(msg.M("ui.looking-again"), func() bool { return s.collecting && s.triedAt.Equal(tried) })
 	if s.check != nil && s.check.loss.Kind == dataloss.Unknown { // It may have failed.
@@ -275,7 +275,7 @@ func (s *Session) LookAgain() tea.Cmd {
 type fileUnusable struct{ err error }
 
 // Refresh collects again when what is shown has become old.
-func (s *Session) Refresh() tea.Cmd {
+func (s *Wizard) Refresh() tea.Cmd {
 	if s.Running || s.IsOffline() || s.Now().Sub(s.triedAt) < s.chooseRefreshInterval() {
 		return nil
 	}
@@ -283,7 +283,7 @@ func (s *Session) Refresh() tea.Cmd {
 }
 
 // Apply takes new facts. A failed look keeps the old ones, with their age.
-func (s *Session) Apply(m FactsCollected) {
+func (s *Wizard) Apply(m FactsCollected) {
 	s.collecting = false
 	s.CollectErr = m.Err
 	s.triedAt = s.Now()
@@ -307,14 +307,14 @@ func (s *Session) Apply(m FactsCollected) {
 
 // Forget makes what was judged void: a run has changed the cluster, and the
 // old judgement must not be shown as the present one.
-func (s *Session) Forget() {
+func (s *Wizard) Forget() {
 	s.dropLossCheck()
 	s.HaveFacts, s.polling = false, nil
 	s.Verdict, s.Assessed, s.repair.next = etcdops.Verdict{}, nil, workflows.Next{}
 }
 
 // Save writes a file through the Backend and flashes its path.
-func (s *Session) Save(name string, content func() ([]byte, error)) tea.Cmd {
+func (s *Wizard) Save(name string, content func() ([]byte, error)) tea.Cmd {
 	return s.Do(func(ctx context.Context) tea.Msg {
 		b, err := content()
 		if err != nil {
@@ -326,17 +326,17 @@ func (s *Session) Save(name string, content func() ([]byte, error)) tea.Cmd {
 }
 
 // Open shows an overlay that the operator asked for.
-func (s *Session) Open(o overlay.Overlay) { s.Overlays.Open(o) }
+func (s *Wizard) Open(o overlay.Overlay) { s.Overlays.Open(o) }
 
 // OpenForRun shows an overlay that asks what shall become of the run that goes on.
 // It goes away when the run ends: its answers would mean nothing then, and it
 // would cover the result.
-func (s *Session) OpenForRun(o overlay.Overlay) {
+func (s *Wizard) OpenForRun(o overlay.Overlay) {
 	s.runSheets = append(s.runSheets, o)
 	s.Open(o)
 }
 
-func (s *Session) closeRunSheets() {
+func (s *Wizard) closeRunSheets() {
 	for _, o := range s.runSheets {
 		s.Overlays.Close(o)
 	}
@@ -345,7 +345,7 @@ func (s *Session) closeRunSheets() {
 
 // Hold lets no further stage of the run begin while the operator decides what shall become of it: it must not pass the
 // point of no return behind the question. What it gives lets the run go on.
-func (s *Session) Hold() func() tea.Cmd {
+func (s *Wizard) Hold() func() tea.Cmd {
 	run := s.Run
 	if run == nil || s.Paused || s.Stopping || run.Pausing() {
 		return func() tea.Cmd { return nil }
@@ -358,13 +358,13 @@ func (s *Session) Hold() func() tea.Cmd {
 }
 
 // Starting reports whether a run was confirmed or resumed, and the backend has yet to say that it has begun.
-func (s *Session) Starting() bool { return s.starting }
+func (s *Wizard) Starting() bool { return s.starting }
 
 // RefreshAfterCommand diagnoses again and rereads the unfinished runs: a command may have changed both.
-func (s *Session) RefreshAfterCommand() tea.Cmd { return tea.Batch(s.Collect(), s.askUnfinished()) }
+func (s *Wizard) RefreshAfterCommand() tea.Cmd { return tea.Batch(s.Collect(), s.askUnfinished()) }
 
 // StopRun ends the run that goes on at the next boundary.
-func (s *Session) StopRun() {
+func (s *Wizard) StopRun() {
 	if s.Run == nil {
 		return
 	}
@@ -373,7 +373,7 @@ func (s *Session) StopRun() {
 }
 
 // NodeNames lists the cluster's nodes.
-func (s *Session) NodeNames() []string {
+func (s *Wizard) NodeNames() []string {
 	names := make([]string, len(s.Info.Nodes))
 	for i, n := range s.Info.Nodes {
 		names[i] = n.Name
@@ -391,4 +391,4 @@ func errText(err error) msg.Msg {
 }
 
 // features returns what the backend can do. It is not stored, because Back may be assigned at any time.
-func (s *Session) features() feature.Set { return feature.Resolve(s.Back) }
+func (s *Wizard) features() feature.Set { return feature.Resolve(s.Back) }
