@@ -137,6 +137,6 @@ func (a AuthFacts) ExplainLack() msg.Msg {
 }
 
 // lackError is the error of a request that needs the root role.
-func (a AuthFacts) lackError() error {
+func lackError(a AuthFacts) error {
 	return msg.WithHint(msg.Error{Msg: msg.M("auth.lacks-root", "why", a.ExplainLack())}, msg.M("auth.how"))
 }

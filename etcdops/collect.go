@@ -175,7 +175,7 @@ func (c *Collector) complete(ctx context.Context, f Facts, answers []answer, err
 	c.clients.fillHashes(ctx, &f)
 	c.access.fillLogs(ctx, &f)
 	f.Copies = c.search.recall(&f)
-	f.adoptStoredMembers()
+	adoptStoredMembers(&f)
 	f.Took = Millis(time.Since(f.CollectedAt).Milliseconds())
 	return f, ctx.Err()
 }

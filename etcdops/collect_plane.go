@@ -18,6 +18,9 @@ const (
 	// scheduler renew theirs every 2 s; an API server renews its own every 10 s.
 	leaderRenewal = 6 * time.Second
 	serverRenewal = 13 * time.Second
+)
+
+const (
 	// secretSample is how many Secrets are read for the names of their encryption keys.
 	secretSample    = 3
 	maxServerLeases = 50

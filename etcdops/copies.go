@@ -34,9 +34,8 @@ type CopiesFacts struct {
 	Stored map[string]StoredMembers `json:"stored_members,omitempty"`
 	// Restores are the records of the runs that have restored the cluster, the oldest first.
 	Restores []RestoreRecord `json:"restores,omitempty"`
-	// failures is how many failed runs were known at the search, and files what describeFiles returned.
-	failures int
-	files    string
+	// Stamp stands for the failed runs and the files that were known at the search, which is repeated when it changes.
+	Stamp string `json:"-"`
 }
 
 // Copy is one copy, and how it lies to the reference: what a quorum serves, or else the newest.
@@ -82,20 +81,20 @@ func (c Copy) DateWrites() time.Time {
 	return nodeops.Latest(c.Kubernetes.AsOf, c.CurrentAt)
 }
 
-// own reports whether it is a member's copy, which goes when the member changes. Other files stay as they are.
-func (c Copy) own() bool { return c.Kind == etcddb.Member || c.Kind == etcddb.Data }
+// IsMemberData reports whether it is a member's copy, which goes when the member changes. Other files stay as they are.
+func (c Copy) IsMemberData() bool { return c.Kind == etcddb.Member || c.Kind == etcddb.Data }
 
-// markOf changes when a node's member serves, stops, or gets other data.
-func markOf(n nodeops.NodeFacts) string {
+// MarkMember changes when a node's member serves, stops, or gets other data.
+func MarkMember(n nodeops.NodeFacts) string {
 	e := n.Endpoint
 	return fmt.Sprintf("%t %s %s %t", e.Answers, e.ClusterID, e.MemberID, n.Data.HasDB)
 }
 
-// still leaves out copies that are not what they were.
-func (c CopiesFacts) still(f *Facts) CopiesFacts {
+// isStillValid leaves out copies that are not what they were.
+func isStillValid(c CopiesFacts, f *Facts) CopiesFacts {
 	c.List = slices.DeleteFunc(slices.Clone(c.List), func(one Copy) bool {
 		n, ok := f.NodeByName(one.Node)
-		return !ok && one.Node != LocalNode || one.own() && one.Mark != markOf(n)
+		return !ok && one.Node != LocalNode || one.IsMemberData() && one.Mark != MarkMember(n)
 	})
 	return c
 }
@@ -111,7 +110,7 @@ func (c CopiesFacts) Reference() (Copy, bool) {
 
 // Of is the member's own copy on a node: what it serves, or what lies in its data directory.
 func (c CopiesFacts) Of(node string) (Copy, bool) {
-	i := slices.IndexFunc(c.List, func(c Copy) bool { return c.Node == node && c.own() })
+	i := slices.IndexFunc(c.List, func(c Copy) bool { return c.Node == node && c.IsMemberData() })
 	if i < 0 {
 		return Copy{}, false
 	}
@@ -142,22 +141,22 @@ const (
 	smallPacked = 200 << 20
 )
 
-// slow reports whether comparing a copy takes long.
-func (c Copy) slow() bool {
+// isSlowToCompare reports whether comparing a copy takes long.
+func isSlowToCompare(c Copy) bool {
 	return c.ReadLate || c.Packing != etcddb.Plain && c.ContentBytes > smallPacked
 }
 
-func (c CopiesFacts) lasts() time.Duration {
+func searchLifetime(c CopiesFacts) time.Duration {
 	if len(c.Unseen) > 0 {
 		return unseenLasts
 	}
 	return copiesLast
 }
 
-func (c CopiesFacts) marks() []string {
+func listFileMarks(c CopiesFacts) []string {
 	var all []string
 	for _, one := range c.List {
-		if one.own() {
+		if one.IsMemberData() {
 			all = append(all, one.Node+" "+one.Mark)
 		}
 	}
@@ -170,7 +169,7 @@ func marksOf(f *Facts) []string {
 	var all []string
 	for _, n := range f.Nodes {
 		if n.Endpoint.Answers || n.Reachable && n.Data.HasDB {
-			all = append(all, n.Node+" "+markOf(n))
+			all = append(all, n.Node+" "+MarkMember(n))
 		}
 	}
 	slices.Sort(all)
@@ -203,15 +202,15 @@ func portsOf(urls []string) []string {
 	return ports
 }
 
-// copiesWith adds what a node's member serves. Its data directory holds the same, a moment later.
-func copiesWith(n nodeops.NodeFacts, found []Copy) []Copy {
+// AddServedCopy adds what a node's member serves. Its data directory holds the same, a moment later.
+func AddServedCopy(n nodeops.NodeFacts, found []Copy) []Copy {
 	e := n.Endpoint
 	for i := range found {
 		if found[i].Kind == etcddb.Data && n.Env.Volume.Unmounted { // the member does not see that directory
 			found[i].Kind = etcddb.Aside
 		}
-		if found[i].own() {
-			found[i].Mark = markOf(n)
+		if found[i].IsMemberData() {
+			found[i].Mark = MarkMember(n)
 		}
 	}
 	if !e.Answers {
@@ -224,7 +223,7 @@ func copiesWith(n nodeops.NodeFacts, found []Copy) []Copy {
 		}
 		return c.Kind == etcddb.Data
 	})
-	return append(found, Copy{Mark: markOf(n), Copy: etcddb.Copy{
+	return append(found, Copy{Mark: MarkMember(n), Copy: etcddb.Copy{
 		Node: n.Node, Kind: etcddb.Member, Condition: etcddb.Whole, Kubernetes: e.Kubernetes,
 		Revision: e.Revision, Compacted: max(file.Compacted, e.CompactRevision), SizeBytes: e.DBSize, Applied: e.Applied, Term: e.RaftTerm,
 		Sealed: file.Sealed, LeaseRevision: file.LeaseRevision, Distro: file.Distro,

@@ -32,7 +32,7 @@ func (s *copySearch) compareOne(ctx context.Context, f Facts, node, path string)
 	list := slices.Clone(f.Copies.List)
 	reference := slices.IndexFunc(list, func(one Copy) bool { return one.Reference })
 	at := slices.IndexFunc(list, func(one Copy) bool {
-		return one.Node == node && one.Path == path && !one.Reference && one.Condition == etcddb.Whole && one.To.Line == etcddb.Unknown && !one.slow()
+		return one.Node == node && one.Path == path && !one.Reference && one.Condition == etcddb.Whole && one.To.Line == etcddb.Unknown && !isSlowToCompare(one)
 	})
 	if reference < 0 || at < 0 {
 		return f
@@ -68,7 +68,7 @@ func (r copyReader) compareChosen(ctx context.Context, f *Facts, chosen []int) {
 		if a, b := list[which], list[chosen[0]]; a.Empty != b.Empty && a.Kubernetes.Known() != b.Kubernetes.Known() && min(a.Revision, b.Revision) > 1 {
 			to = etcddb.Relation{Line: etcddb.Foreign} // without kube-system there is no UID that says so
 		}
-		if to.MayHaveParted || list[which].own() && (to.Line == etcddb.Parted || to.Absent.Count() > 0) {
+		if to.MayHaveParted || list[which].IsMemberData() && (to.Line == etcddb.Parted || to.Absent.Count() > 0) {
 			common := min(indexes[i+1].Revision, indexes[0].Revision)
 			to = etcddb.CompareStates(past.list(ctx, list[which], indexes[i+1], common), past.list(ctx, list[chosen[0]], indexes[0], common))
 		}
@@ -158,9 +158,9 @@ func toCompare(f *Facts, list []Copy, reference int, compareFiles bool) []int {
 		case i == reference:
 		case sameHash(f, one, list[reference]):
 			list[i].To.Line = etcddb.Same
-		case one.Condition != etcddb.Whole, one.ReadLate, one.slow() && !list[reference].slow(), !one.own() && others == mostCompared:
+		case one.Condition != etcddb.Whole, one.ReadLate, isSlowToCompare(one) && !isSlowToCompare(list[reference]), !one.IsMemberData() && others == mostCompared:
 		default:
-			if !one.own() {
+			if !one.IsMemberData() {
 				others++
 			}
 			chosen = append(chosen, i)
@@ -173,11 +173,11 @@ func toCompare(f *Facts, list []Copy, reference int, compareFiles bool) []int {
 // one snapshot often lies on several nodes.
 func compareTwins(list []Copy) {
 	for i, one := range list {
-		if one.Reference || one.own() || one.Condition != etcddb.Whole || one.To.Line != etcddb.Unknown {
+		if one.Reference || one.IsMemberData() || one.Condition != etcddb.Whole || one.To.Line != etcddb.Unknown {
 			continue
 		}
 		for _, twin := range list {
-			if !one.holdsAs(twin) {
+			if !holdsAs(one, twin) {
 				continue
 			}
 			if twin.Reference {
@@ -193,7 +193,7 @@ func compareTwins(list []Copy) {
 }
 
 // holdsAs reports whether two copies say the same of what is in them.
-func (c Copy) holdsAs(d Copy) bool {
+func holdsAs(c Copy, d Copy) bool {
 	return c.Kubernetes == d.Kubernetes && c.Revision == d.Revision && c.Keys == d.Keys && c.Applied == d.Applied && c.Term == d.Term
 }
 
@@ -232,7 +232,7 @@ func referenceAt(f *Facts, list []Copy) int {
 		return best
 	}
 	canServe := func(c Copy) bool {
-		return c.Condition == etcddb.Whole && !c.Empty && !c.slow() && !f.isOfOtherCluster(c)
+		return c.Condition == etcddb.Whole && !c.Empty && !isSlowToCompare(c) && !f.isOfOtherCluster(c)
 	}
 	if i := slices.IndexFunc(list, canServe); i >= 0 {
 		return i

@@ -26,7 +26,7 @@ func TestChosenCopyIsCompared(t *testing.T) {
 	if err == nil {
 		err = c.FindCopies(t.Context(), &f)
 	}
-	at := slices.IndexFunc(f.Copies.List, func(one Copy) bool { return !one.own() && one.To.Line == etcddb.Unknown })
+	at := slices.IndexFunc(f.Copies.List, func(one Copy) bool { return !one.IsMemberData() && one.To.Line == etcddb.Unknown })
 	if err != nil || at < 0 {
 		t.Fatalf("no snapshot is left to compare: %v, %+v", err, f.Copies)
 	}

@@ -20,7 +20,7 @@ func ChooseInDirectory(ctx context.Context, root, dir string) (string, error) {
 	}
 	var f Facts
 	for _, one := range findings.Copies {
-		f.Copies.List = append(f.Copies.List, toLocalCopy(one))
+		f.Copies.List = append(f.Copies.List, NewLocalCopy(one))
 	}
 	SortCopies(f.Copies.List)
 	MarkEmptyFiles(f.Copies.List)
@@ -33,5 +33,5 @@ func ChooseInDirectory(ctx context.Context, root, dir string) (string, error) {
 	if len(newest) > 1 {
 		return "", msg.Error{Msg: msg.M("local.dir.several", "dir", dir, "paths", newest)}
 	}
-	return f.chooseNewest(dir, findings.Unsearched)
+	return chooseNewest(f, dir, findings.Unsearched)
 }

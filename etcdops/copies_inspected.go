@@ -39,7 +39,7 @@ func (c CopiesFacts) IsUnread(node, path string) bool { return c.findUnread(node
 
 func (c CopiesFacts) findUnread(node, path string) int {
 	return slices.IndexFunc(c.List, func(one Copy) bool {
-		return one.Node == node && one.Path == path && !one.own() && one.Condition == etcddb.Unread && one.Error == ""
+		return one.Node == node && one.Path == path && !one.IsMemberData() && one.Condition == etcddb.Unread && one.Error == ""
 	})
 }
 

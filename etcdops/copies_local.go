@@ -134,7 +134,7 @@ func (l *localFiles) search(ctx context.Context, f Facts, local LocalBackups) (f
 	for _, path := range local.Chosen {
 		// Of any other file the plan says what is wrong with it.
 		if x, err := l.inspect(ctx, path); err == nil && (x.Problem == "" || x.Problem == etcddb.ProblemEmpty) {
-			found.copies = append(found.copies, toLocalCopy(x.Copy))
+			found.copies = append(found.copies, NewLocalCopy(x.Copy))
 		}
 	}
 	saved := f.FilterSaved(local.Saved)
@@ -154,8 +154,8 @@ func (l *localFiles) search(ctx context.Context, f Facts, local LocalBackups) (f
 	found.unsearched = findings.Unsearched
 	for _, one := range findings.Copies {
 		listed := slices.ContainsFunc(found.copies, func(c Copy) bool { return c.Path == one.Path })
-		if !listed && f.isOwnBackup(one, saved) {
-			found.copies = append(found.copies, toLocalCopy(one))
+		if !listed && isOwnBackup(f, one, saved) {
+			found.copies = append(found.copies, NewLocalCopy(one))
 		}
 	}
 	return found
@@ -163,7 +163,7 @@ func (l *localFiles) search(ctx context.Context, f Facts, local LocalBackups) (f
 
 // isOwnBackup reports whether a local file is of this cluster: several may share a directory. The name of a file
 // decides only if its content does not, because it is unread or corrupt.
-func (f Facts) isOwnBackup(file etcddb.Copy, saved []SavedSnapshot) bool {
+func isOwnBackup(f Facts, file etcddb.Copy, saved []SavedSnapshot) bool {
 	return f.knowsPeer(file.PeerURLs) || slices.ContainsFunc(saved, func(s SavedSnapshot) bool {
 		if file.Condition == etcddb.Whole {
 			return slices.ContainsFunc(file.PeerURLs, func(url string) bool { return slices.Contains(s.Snapshot.PeerURLs, url) })
@@ -172,7 +172,7 @@ func (f Facts) isOwnBackup(file etcddb.Copy, saved []SavedSnapshot) bool {
 	})
 }
 
-func toLocalCopy(c etcddb.Copy) Copy {
+func NewLocalCopy(c etcddb.Copy) Copy {
 	c.Node, c.Error, c.PeerURLs = LocalNode, remote.Clean(c.Error), slices.Clone(c.PeerURLs)
 	for i, url := range c.PeerURLs {
 		c.PeerURLs[i] = remote.Clean(url)
@@ -237,17 +237,17 @@ func (c *Collector) ChooseLocalSnapshot(ctx context.Context, f Facts, dir string
 		return "", fmt.Errorf("searching %s: %w", dir, err)
 	}
 	// The members' own copies show which of them count for the current history.
-	f.Copies = CopiesFacts{Stored: f.Copies.Stored, List: slices.DeleteFunc(slices.Clone(f.Copies.List), func(c Copy) bool { return !c.own() })}
+	f.Copies = CopiesFacts{Stored: f.Copies.Stored, List: slices.DeleteFunc(slices.Clone(f.Copies.List), func(c Copy) bool { return !c.IsMemberData() })}
 	for _, one := range findings.Copies {
-		f.Copies.List = append(f.Copies.List, toLocalCopy(one))
+		f.Copies.List = append(f.Copies.List, NewLocalCopy(one))
 	}
 	c.search.rankCopies(ctx, &f)
-	f.Copies.List = slices.DeleteFunc(f.Copies.List, Copy.own)
-	return f.chooseNewest(dir, findings.Unsearched)
+	f.Copies.List = slices.DeleteFunc(f.Copies.List, Copy.IsMemberData)
+	return chooseNewest(f, dir, findings.Unsearched)
 }
 
 // chooseNewest is ChooseLocalSnapshot for the sorted backups in f.Copies.
-func (f Facts) chooseNewest(dir string, unsearched []string) (string, error) {
+func chooseNewest(f Facts, dir string, unsearched []string) (string, error) {
 	list := f.Copies.List
 	isOwn := func(c Copy) bool { return f.knowsPeer(c.PeerURLs) }
 	if slices.ContainsFunc(list, isOwn) {

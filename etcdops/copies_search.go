@@ -3,6 +3,7 @@ package etcdops
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -51,7 +52,7 @@ func (c *Collector) FindCopies(ctx context.Context, f *Facts) error {
 		return err
 	}
 	c.access.refreshLogs(ctx, f)
-	f.adoptStoredMembers()
+	adoptStoredMembers(f)
 	return nil
 }
 
@@ -60,12 +61,12 @@ func (s *copySearch) find(ctx context.Context, f *Facts) error {
 		return nil
 	}
 	failed, local := s.listFailures(), s.reader.local.listBackups()
-	files, known := describeFiles(f, local), s.recall(f)
-	if time.Since(known.LookedAt) < known.lasts() && slices.Equal(known.marks(), marksOf(f)) && known.failures == len(failed) && known.files == files {
+	stamp, known := fmt.Sprintln(len(failed), describeFiles(f, local)), s.recall(f)
+	if time.Since(known.LookedAt) < searchLifetime(known) && slices.Equal(listFileMarks(known), marksOf(f)) && known.Stamp == stamp {
 		f.Copies = known
 		return nil
 	}
-	f.Copies = CopiesFacts{LookedAt: time.Now(), Unseen: map[string]string{}, Unsearched: map[string][]string{}, failures: len(failed), files: files}
+	f.Copies = CopiesFacts{LookedAt: time.Now(), Unseen: map[string]string{}, Unsearched: map[string][]string{}, Stamp: stamp}
 	before := *f
 	var here localFindings
 	var stored map[string]StoredMembers
@@ -125,7 +126,7 @@ func (s *copySearch) searchNodes(ctx context.Context, f *Facts) {
 		if len(unsearched[i]) > 0 {
 			f.Copies.Unsearched[n.Node] = unsearched[i]
 		}
-		f.Copies.List = append(f.Copies.List, copiesWith(n, ofThisEtcd(*f, n, found[i]))...)
+		f.Copies.List = append(f.Copies.List, AddServedCopy(n, ofThisEtcd(*f, n, found[i]))...)
 	}
 }
 
@@ -133,7 +134,7 @@ func (s *copySearch) searchNodes(ctx context.Context, f *Facts) {
 func (s *copySearch) recall(f *Facts) CopiesFacts {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.last.still(f)
+	return isStillValid(s.last, f)
 }
 
 // copiesOn are the files on one node, and the directories there that were not searched to the end.

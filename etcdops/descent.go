@@ -52,26 +52,26 @@ func (s *copySearch) listRestores(ctx context.Context, f Facts) []RestoreRecord 
 func (s *copySearch) rankCopies(ctx context.Context, f *Facts) {
 	f.Copies.Restores = s.listRestores(ctx, *f)
 	SortCopies(f.Copies.List)
-	f.markEmptyCopies()
-	f.markDescents(f.Copies.Restores)
+	markEmptyCopies(f)
+	markDescents(f, f.Copies.Restores)
 	SortCopies(f.Copies.List)
 }
 
 // markDescents sets Copy.Descent.
-func (f *Facts) markDescents(restores []RestoreRecord) {
+func markDescents(f *Facts, restores []RestoreRecord) {
 	e := ancestry.Evidence{Nodes: len(f.Nodes)}
 	for _, c := range f.Copies.List {
 		source := RestoredSource{Revision: c.Revision, At: c.Moment()}
 		if c.Condition == etcddb.Whole && !c.Empty && !f.isOfOtherCluster(c) {
 			source.Members = nodeops.ListMemberIDs(c.Members)
 			if n, _ := f.NodeByName(c.Node); c.Kind == etcddb.Member {
-				source.Members = f.listRunningIDs(n)
+				source.Members = listRunningIDs(*f, n)
 			}
 		}
 		e.Sources = append(e.Sources, source)
 	}
 	for _, n := range f.Nodes {
-		if ids := f.listRunningIDs(n); len(ids) > 0 {
+		if ids := listRunningIDs(*f, n); len(ids) > 0 {
 			e.Running = append(e.Running, ids)
 		}
 	}
@@ -93,7 +93,7 @@ func (f *Facts) markDescents(restores []RestoreRecord) {
 
 // listRunningIDs returns the ID of a node's member and those that it lists. It returns none for a member that has never
 // served, or that has bootstrapped an empty cluster: neither shows which history had the data.
-func (f Facts) listRunningIDs(n nodeops.NodeFacts) (ids []string) {
+func listRunningIDs(f Facts, n nodeops.NodeFacts) (ids []string) {
 	own, _ := f.Copies.Of(n.Node)
 	switch {
 	case own.Empty:

@@ -149,7 +149,7 @@ func nameEdits(keys []string) (named etcddb.Only) {
 
 // findEdits returns nil unless a member has changes that the serving cluster lacks, and both can be read.
 func (r copyReader) findEdits(ctx context.Context, f *Facts, own, served Copy, ownIndex, servedIndex etcddb.Index) *Edits {
-	if !own.own() || served.Kind != etcddb.Member || own.To.Line != etcddb.Parted && own.To.Line != etcddb.Newer || own.To.First.Count() == 0 {
+	if !own.IsMemberData() || served.Kind != etcddb.Member || own.To.Line != etcddb.Parted && own.To.Line != etcddb.Newer || own.To.First.Count() == 0 {
 		return nil
 	}
 	s, err := r.readSplit(ctx, f, own, served, ownIndex, servedIndex)

@@ -1,7 +1,5 @@
-// Package etcdops knows what etcd is: the facts about a cluster and how they
-// are collected, member and status calls, the env file, snapshots, the layouts
-// of a node, and the commands that a procedure is made of. It asks nodes and
-// etcd through remote.Conn only and starts no goroutine.
+// Package etcdops declares what is known about a cluster: the Facts that package collect reads from the nodes, and the
+// Verdict that package diagnosis makes of them. Both are plain data without secrets, which plans and bundles store.
 package etcdops
 
 import (

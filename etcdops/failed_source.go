@@ -62,13 +62,13 @@ func (r copyReader) markFailedSources(ctx context.Context, f *Facts, failed []Fa
 			}
 		}
 		if source.Path == "" {
-			if source.isSameMember(*f) {
+			if isSameMember(source, *f) {
 				add(source.Node, "")
 			}
 			continue
 		}
 		for i, one := range f.Copies.List {
-			if one.Kind != etcddb.Member && one.toSnapshot().Usable() && r.hasSameContent(ctx, *f, one.Copy, source) {
+			if one.Kind != etcddb.Member && one.ToSnapshot().Usable() && r.hasSameContent(ctx, *f, one.Copy, source) {
 				add(one.Node, one.Path)
 				f.Copies.List[i].Condition, f.Copies.List[i].Error = etcddb.Damaged, "etcd found it corrupt in run "+source.Run
 			}
@@ -84,7 +84,7 @@ func (r copyReader) markFailedSources(ctx context.Context, f *Facts, failed []Fa
 }
 
 // isSameMember reports whether the member that failed a salvage has taken no write since.
-func (s FailedSource) isSameMember(f Facts) bool {
+func isSameMember(s FailedSource, f Facts) bool {
 	n, _ := f.NodeByName(s.Node)
 	now, _ := f.Copies.Of(s.Node)
 	logs := s.Log.Known() && n.Log.Known()

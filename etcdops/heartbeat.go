@@ -35,9 +35,10 @@ const (
 	// maxHeartbeats bounds what is read of each kind; of a larger cluster nothing is told.
 	maxHeartbeats    = 1000
 	heartbeatTimeout = 5 * time.Second
-	// nodeSilence is after how long Kubernetes takes a node for lost.
-	nodeSilence = 40 * time.Second
 )
+
+// nodeSilence is after how long Kubernetes takes a node for lost.
+const nodeSilence = 40 * time.Second
 
 // KubernetesFacts is what the parts of Kubernetes have written into etcd about themselves.
 type KubernetesFacts struct {

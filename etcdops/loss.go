@@ -54,7 +54,7 @@ type Loss struct {
 func (f Facts) FindLoss(e nodeops.EndpointFacts) Loss {
 	k := e.Kubernetes
 	k.Absent = e.LacksKubernetes()
-	loss := f.findLoss(k, f.CollectedAt)
+	loss := f.FindLossSince(k, f.CollectedAt)
 	if loss.Evidence != "" || !k.Known() || f.CollectedAt.Sub(k.Created) >= NewClusterAge {
 		return loss
 	}
@@ -68,8 +68,8 @@ func (f Facts) FindLoss(e nodeops.EndpointFacts) Loss {
 	return Loss{}
 }
 
-// findLoss evaluates a Kubernetes that was last in use at lastUsed.
-func (f Facts) findLoss(k etcddb.Kubernetes, lastUsed time.Time) Loss {
+// FindLossSince evaluates a Kubernetes that was last in use at lastUsed.
+func (f Facts) FindLossSince(k etcddb.Kubernetes, lastUsed time.Time) Loss {
 	lacks := k.Absent || k.Orphaned
 	if !lacks && (!k.Known() || lastUsed.Sub(k.Created) >= NewClusterAge) {
 		return Loss{}
@@ -114,7 +114,7 @@ func servesOwnAPI(n nodeops.NodeFacts) bool {
 }
 
 // markEmptyCopies sets Copy.Empty. It goes from the oldest copy to the newest, since an empty one is evidence against none.
-func (f *Facts) markEmptyCopies() {
+func markEmptyCopies(f *Facts) {
 	list := f.Copies.List
 	lastUsed := map[string]time.Time{}
 	for _, c := range list {
@@ -124,7 +124,7 @@ func (f *Facts) markEmptyCopies() {
 		if n, _ := f.NodeByName(c.Node); c.Kind == etcddb.Member {
 			list[i].Empty = f.FindLoss(n.Endpoint).Evidence != ""
 		} else if c.Condition == etcddb.Whole {
-			list[i].Empty = c.Keys == 0 || f.findLoss(c.Kubernetes, lastUsed[c.Kubernetes.UID]).Evidence != "" && !f.isOfOtherCluster(c)
+			list[i].Empty = c.Keys == 0 || f.FindLossSince(c.Kubernetes, lastUsed[c.Kubernetes.UID]).Evidence != "" && !f.isOfOtherCluster(c)
 		}
 	}
 }
@@ -136,14 +136,14 @@ func (f Facts) isOfOtherCluster(c Copy) bool {
 		return false
 	}
 	ranHere := slices.ContainsFunc(f.Copies.List, func(other Copy) bool {
-		return other.Kubernetes.UID == c.Kubernetes.UID && (other.own() || f.knowsPeer(other.PeerURLs))
+		return other.Kubernetes.UID == c.Kubernetes.UID && (other.IsMemberData() || f.knowsPeer(other.PeerURLs))
 	})
 	return !ranHere && slices.ContainsFunc(f.Copies.List, f.holdsObjects)
 }
 
 // LacksObjects reports whether an intact database file lacks the objects of this cluster.
 func (f Facts) LacksObjects(c etcddb.Copy) bool {
-	return f.findLoss(c.Kubernetes, Copy{Copy: c}.Moment()).Evidence != "" && !f.isOfOtherCluster(Copy{Copy: c})
+	return f.FindLossSince(c.Kubernetes, Copy{Copy: c}.Moment()).Evidence != "" && !f.isOfOtherCluster(Copy{Copy: c})
 }
 
 // MarkEmptyFiles sets Copy.Empty where no node can be asked, so that only the files are evidence. A Kubernetes that

@@ -26,7 +26,7 @@ func TestEmptyCopiesAreNoBackups(t *testing.T) {
 		}
 	}
 	onNodes := Facts{CollectedAt: now, Nodes: []nodeops.NodeFacts{{Node: "m1"}}, Members: []nodeops.Member{{PeerURLs: peers}}, Copies: CopiesFacts{LookedAt: now, List: list()}}
-	onNodes.markEmptyCopies()
+	markEmptyCopies(&onNodes)
 	here := list()
 	MarkEmptyFiles(here)
 	for _, c := range append(here, onNodes.Copies.List...) {
@@ -49,10 +49,10 @@ func TestYoungerClusterElsewhereIsNeitherEmptyNorPreferred(t *testing.T) {
 		k := etcddb.Kubernetes{UID: uid, Created: created, AsOf: created.Add(time.Hour)}
 		return Copy{Copy: etcddb.Copy{Kind: etcddb.Snapshot, Path: uid, Condition: etcddb.Whole, Keys: 300, PeerURLs: []string{peer}, Kubernetes: k}}
 	}
-	for peer, want := range map[string]bool{own: true, defaultPeerURL: true, "https://10.9.0.1:2380": false} {
+	for peer, want := range map[string]bool{own: true, "http://localhost:2380": true, "https://10.9.0.1:2380": false} {
 		f := Facts{CollectedAt: now, Members: []nodeops.Member{{PeerURLs: []string{own}}}}
 		f.Copies.List = []Copy{snapshot(peer, "younger", now.Add(-2*time.Hour)), snapshot(own, "ours", now.Add(-9*time.Hour))}
-		if f.markEmptyCopies(); f.Copies.List[0].Empty != want {
+		if markEmptyCopies(&f); f.Copies.List[0].Empty != want {
 			t.Errorf("with the peer %s: empty is %t", peer, !want)
 		}
 		if first, reference := f.Snapshots()[0].Path, f.Copies.List[referenceAt(&f, f.Copies.List)].Path; first != "ours" || reference != "ours" {

@@ -82,13 +82,13 @@ func seat(f *Facts) {
 	})
 	for i := range f.Members {
 		if f.Members[i].Node = nodeOf(unsaid, f.Members[i]); f.Members[i].Node == "" {
-			f.Members[i].Node = f.saidNode(f.Members[i])
+			f.Members[i].Node = saidNode(*f, f.Members[i])
 		}
 	}
 }
 
 // saidNode finds the node on which the cluster file has a member, by its peer URL.
-func (f Facts) saidNode(m nodeops.Member) string {
+func saidNode(f Facts, m nodeops.Member) string {
 	for _, n := range f.Nodes {
 		if u, said := f.Config.Members[n.Node]; said && slices.ContainsFunc(m.PeerURLs, func(p string) bool { return nodeops.IsSameURL(p, u.Peer) }) {
 			return n.Node

@@ -24,7 +24,7 @@ type StoredMembers struct {
 }
 
 // lacksMemberList reports whether no member has told its list, on a platform whose config is not kept current.
-func (f Facts) lacksMemberList() bool {
+func lacksMemberList(f Facts) bool {
 	traits := f.Platform().Traits()
 	return slices.Contains([]string{"", FromEnv, FromData}, f.MembersFrom) && traits.Distro == nil && !traits.Operated
 }
@@ -74,9 +74,9 @@ func (f Facts) IsStoredLearner(node string) bool {
 }
 
 // adoptStoredMembers replaces the list from the config by that of the most up-to-date stopped member.
-func (f *Facts) adoptStoredMembers() {
-	best, found := f.chooseListingNode()
-	if !found || !f.lacksMemberList() {
+func adoptStoredMembers(f *Facts) {
+	best, found := chooseListingNode(*f)
+	if !found || !lacksMemberList(*f) {
 		return
 	}
 	configured, adopted := envMembers(f.Nodes), *f
@@ -95,14 +95,14 @@ func (f *Facts) adoptStoredMembers() {
 		_, isListed := adopted.MemberOf(n.Node)
 		return !n.Reachable && wasListed && !isListed
 	})
-	if !dropsUnseen && !adopted.dropsQuorum() {
+	if !dropsUnseen && !dropsQuorum(adopted) {
 		*f = adopted
 	}
 }
 
 // dropsQuorum reports whether nodes that are not in the member list would form a quorum of their own. --force-new-cluster
 // leaves that behind, and keeps the cluster ID.
-func (f Facts) dropsQuorum() bool {
+func dropsQuorum(f Facts) bool {
 	agreeing := map[string]int{}
 	for _, n := range f.Nodes {
 		ids := nodeops.ListMemberIDs(f.findStoredMembers(n))
@@ -118,11 +118,11 @@ func (f Facts) dropsQuorum() bool {
 
 // chooseListingNode returns the node with the newest member list of the cluster that most nodes' data belongs to. There
 // is none where two clusters have as many.
-func (f Facts) chooseListingNode() (best nodeops.NodeFacts, found bool) {
+func chooseListingNode(f Facts) (best nodeops.NodeFacts, found bool) {
 	var nodes []nodeops.NodeFacts
 	count := map[string]int{}
 	for _, n := range f.Nodes {
-		if own, _ := f.Copies.Of(n.Node); len(f.listRunningIDs(n)) > 0 && own.Descent != etcddb.OfOther && own.Descent != etcddb.OfAncestor {
+		if own, _ := f.Copies.Of(n.Node); len(listRunningIDs(f, n)) > 0 && own.Descent != etcddb.OfOther && own.Descent != etcddb.OfAncestor {
 			nodes = append(nodes, n)
 			count[n.Log.ClusterID]++
 		}
@@ -133,14 +133,14 @@ func (f Facts) chooseListingNode() (best nodeops.NodeFacts, found bool) {
 		for cluster, others := range count {
 			isOutvoted = isOutvoted || cluster != n.Log.ClusterID && others >= count[n.Log.ClusterID]
 		}
-		if !isOutvoted && len(f.findStoredMembers(n)) > 0 && (!found || f.hasLaterData(n, best)) {
+		if !isOutvoted && len(f.findStoredMembers(n)) > 0 && (!found || hasLaterData(f, n, best)) {
 			best, found = n, true
 		}
 	}
 	return best, found
 }
 
-func (f Facts) hasLaterData(a, b nodeops.NodeFacts) bool {
+func hasLaterData(f Facts, a, b nodeops.NodeFacts) bool {
 	own, _ := f.Copies.Of(a.Node)
 	other, _ := f.Copies.Of(b.Node)
 	return max(a.Log.Commit, own.Applied) > max(b.Log.Commit, other.Applied)

@@ -108,7 +108,7 @@ func (o operatorObject) badConditions() (bad []condition) {
 }
 
 // noteUnwell records an operator that has bad conditions, with the time of the newest if all have one.
-func (o *OperatorFacts) noteUnwell(name string, bad []condition) {
+func noteUnwell(o *OperatorFacts, name string, bad []condition) {
 	if len(bad) == 0 {
 		return
 	}
@@ -211,7 +211,7 @@ func operatorFacts(found []pair) OperatorFacts {
 		if o.condition("Progressing").Status == "True" {
 			f.Progressing = append(f.Progressing, name)
 		}
-		f.noteUnwell(name, o.badConditions())
+		noteUnwell(&f, name, o.badConditions())
 	}
 	f.Encryption = encryptionOf(objects)
 	return f

@@ -40,7 +40,7 @@ func (a *nodeAccess) listPlannedFiles(node string) knownFiles {
 	}
 	known := knownFiles{}
 	for _, c := range planned.Copies.List {
-		if c.Node == node && !c.own() {
+		if c.Node == node && !c.IsMemberData() {
 			known[c.Stamp()] = append(known[c.Stamp()], c.Copy)
 		}
 	}
@@ -79,7 +79,7 @@ func (a *nodeAccess) markReadLate(list []Copy) {
 		if !before.ReadLate {
 			continue
 		}
-		if at := slices.IndexFunc(list, before.isSameBackup); at >= 0 {
+		if at := slices.IndexFunc(list, func(c Copy) bool { return isSameBackup(before, c) }); at >= 0 {
 			list[at].ReadLate = true
 		}
 	}
@@ -92,12 +92,12 @@ func (a *nodeAccess) reuseComparisons(list []Copy, chosen []int) []int {
 	if planned == nil {
 		return chosen
 	}
-	if reference, _ := planned.Copies.Reference(); !list[chosen[0]].isSameBackup(reference) {
+	if reference, _ := planned.Copies.Reference(); !isSameBackup(list[chosen[0]], reference) {
 		return chosen
 	}
 	remaining, before := []int{chosen[0]}, planned.Copies.List
 	for _, i := range chosen[1:] {
-		if at := slices.IndexFunc(before, list[i].isSameBackup); at >= 0 && before[at].To.Line != etcddb.Unknown {
+		if at := slices.IndexFunc(before, func(c Copy) bool { return isSameBackup(list[i], c) }); at >= 0 && before[at].To.Line != etcddb.Unknown {
 			list[i].To, list[i].Instead = before[at].To, before[at].Instead
 		} else {
 			remaining = append(remaining, i)
@@ -107,7 +107,7 @@ func (a *nodeAccess) reuseComparisons(list []Copy, chosen []int) []int {
 }
 
 // isSameBackup reports whether two searches have found the same in one unchanged file, which no member uses.
-func (c Copy) isSameBackup(d Copy) bool {
-	return !c.own() && !d.own() && c.Node == d.Node && c.Path == d.Path && c.Stamp() == d.Stamp() &&
+func isSameBackup(c Copy, d Copy) bool {
+	return !c.IsMemberData() && !d.IsMemberData() && c.Node == d.Node && c.Path == d.Path && c.Stamp() == d.Stamp() &&
 		c.Revision == d.Revision && c.Empty == d.Empty
 }

@@ -83,7 +83,7 @@ func (p PotentialLoss) ListSnapshots(f Facts) []nodeops.Snapshot {
 	all := f.Snapshots()
 	for _, saved := range p.Saved {
 		if !f.Copies.Has(LocalNode, saved.Path) {
-			s := toLocalCopy(saved).toSnapshot()
+			s := NewLocalCopy(saved).ToSnapshot()
 			s.Condition = etcddb.Unread
 			all = append(all, s)
 		}

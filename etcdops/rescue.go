@@ -15,7 +15,7 @@ func (f Facts) CanRescue() bool {
 		own, _ := f.Copies.Of(n.Node)
 		return own.Condition != etcddb.Damaged && own.Condition != etcddb.Torn || !n.Log.Known() && n.Data.DBUsedBytes == 0
 	})
-	hasRecords := slices.ContainsFunc(f.Copies.List, func(c Copy) bool { return c.own() && !c.Blank && !c.Empty })
+	hasRecords := slices.ContainsFunc(f.Copies.List, func(c Copy) bool { return c.IsMemberData() && !c.Blank && !c.Empty })
 	return !f.Platform().Traits().Operated && len(corrupt) > 0 &&
 		(hasRecords || slices.ContainsFunc(f.Nodes, f.mayHaveAllWrites) || slices.ContainsFunc(f.Snapshots(), f.CanReplay))
 }

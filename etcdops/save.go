@@ -19,9 +19,9 @@ import (
 // silence is how long a member may send nothing while a snapshot is taken.
 const silence = time.Minute
 
-// saver is the member of which a snapshot is taken: a healthy one that has applied most, and not the leader, which has
+// ChooseSaver is the member of which a snapshot is taken: a healthy one that has applied most, and not the leader, which has
 // more to do.
-func (f Facts) saver() (nodeops.NodeFacts, bool) {
+func (f Facts) ChooseSaver() (nodeops.NodeFacts, bool) {
 	var best nodeops.NodeFacts
 	for _, n := range f.Nodes {
 		e := n.Endpoint
@@ -52,22 +52,22 @@ type SnapshotOrigin struct {
 // that was acknowledged before that read began.
 func (c *Collector) SaveCurrent(ctx context.Context, f Facts, to io.Writer) (SnapshotOrigin, error) {
 	if f.Auth.LacksRoot() {
-		return SnapshotOrigin{}, f.Auth.lackError()
+		return SnapshotOrigin{}, lackError(f.Auth)
 	}
-	n, ok := f.saver()
+	n, ok := f.ChooseSaver()
 	if !ok {
 		return SnapshotOrigin{}, msg.WithHint(msg.Error{Msg: msg.M("archive.no-member")}, msg.M("copies.save-unhealthy.hint"))
 	}
 	origin := SnapshotOrigin{Node: n.Node}
 	if began := time.Now(); c.PollEndpoint(ctx, n).Healthy {
-		origin.CurrentAt = f.dateRead(n, began)
+		origin.CurrentAt = dateRead(f, n, began)
 	}
 	return origin, c.SaveMember(ctx, f, n, to)
 }
 
 // dateRead returns a time that neither the operator's clock nor the node's had passed when a read on it began. It is
 // zero unless all members follow one leader: a stale member that was forced into a cluster of its own serves reads too.
-func (f Facts) dateRead(n nodeops.NodeFacts, began time.Time) time.Time {
+func dateRead(f Facts, n nodeops.NodeFacts, began time.Time) time.Time {
 	isApart := func(other nodeops.NodeFacts) bool {
 		return !other.Bare() && (!other.Endpoint.Healthy || other.Endpoint.LeaderID != n.Endpoint.LeaderID)
 	}
@@ -79,7 +79,7 @@ func (f Facts) dateRead(n nodeops.NodeFacts, began time.Time) time.Time {
 
 // HasHealthyMember reports whether Save has a member to take a snapshot of.
 func (f Facts) HasHealthyMember() bool {
-	_, found := f.saver()
+	_, found := f.ChooseSaver()
 	return found
 }
 
@@ -93,7 +93,7 @@ func (f Facts) ListSurvivors() (nodes []nodeops.NodeFacts) {
 		}
 	}
 	rank := func(n nodeops.NodeFacts) int {
-		if i := slices.IndexFunc(f.Copies.List, func(c Copy) bool { return c.Node == n.Node && c.own() && c.Condition == etcddb.Whole }); i >= 0 {
+		if i := slices.IndexFunc(f.Copies.List, func(c Copy) bool { return c.Node == n.Node && c.IsMemberData() && c.Condition == etcddb.Whole }); i >= 0 {
 			return i
 		}
 		return len(f.Copies.List) // It was not read, so only its WAL can tell.

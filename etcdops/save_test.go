@@ -25,7 +25,7 @@ func TestBackupIsNeverDatedTooLate(t *testing.T) {
 		n := nodeops.NodeFacts{Endpoint: nodeops.EndpointFacts{Healthy: true, LeaderID: "a"}}
 		n.Host.SkewMillis, n.Host.SkewErrorMillis = c.skew, c.skewError
 		f := Facts{Nodes: []nodeops.NodeFacts{n, {Endpoint: c.other}}}
-		if got := f.dateRead(n, began); !got.Equal(c.want) {
+		if got := dateRead(f, n, began); !got.Equal(c.want) {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}

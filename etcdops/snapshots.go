@@ -21,7 +21,7 @@ func (f Facts) Snapshots() []nodeops.Snapshot {
 	for _, c := range f.Copies.List {
 		empty := c.Empty || c.Condition == etcddb.Whole && c.Keys == 0 // a member that was started without its data leaves one
 		if c.Kind != etcddb.Member && !empty {
-			s := c.toSnapshot()
+			s := c.ToSnapshot()
 			s.Foreign = f.isOfOtherCluster(c)
 			all = append(all, s)
 		}
@@ -96,8 +96,8 @@ func (f Facts) ExplainNoSnapshot() msg.Msg {
 	return msg.M("cmd.diagnose.no-snapshots")
 }
 
-// toSnapshot returns the backup that the search has found, with how it compares to the newest data.
-func (c Copy) toSnapshot() nodeops.Snapshot {
+// ToSnapshot returns the backup that the search has found, with how it compares to the newest data.
+func (c Copy) ToSnapshot() nodeops.Snapshot {
 	s := nodeops.NewSnapshot(c.Node, c.Path)
 	nodeops.ApplyCopy(&s, c.Copy)
 	s.Doubt, s.Lacks, s.Descent = nodeops.SnapshotDoubt(c.Doubt), c.To.Second, c.Descent

@@ -32,7 +32,7 @@ func (f Facts) Served() (Copy, bool) {
 	if best.Node == "" {
 		return Copy{}, false
 	}
-	return copiesWith(best, nil)[0], true
+	return AddServedCopy(best, nil)[0], true
 }
 
 // copyReader reads a copy wherever it is: in a running member, on a node or on the operator's machine.

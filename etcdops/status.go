@@ -27,7 +27,7 @@ func (c *Collector) Status(ctx context.Context, prev Facts) (Facts, error) {
 		return nil
 	})
 	c.finish(ctx, &f, answers, errs)
-	f.adoptStoredMembers()
+	adoptStoredMembers(&f)
 	f.Took = Millis(time.Since(began).Milliseconds())
 	return f, ctx.Err()
 }
