@@ -1,52 +1,11 @@
 package etcdops
 
 import (
-	"bytes"
-	"crypto/tls"
-	"crypto/x509"
-	"errors"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/novatui/novatui/etcdops/nodeops"
-	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
-
-// identity is what a TLS client on the node would use.
-type identity struct {
-	ca, cert []byte
-	key      secret
-	host     string // the server name to check
-	login    *Login // for requests that etcd refuses to the certificate
-}
-
-// same reports whether two identities are the same files' contents.
-func (id identity) same(other identity) bool {
-	return bytes.Equal(id.ca, other.ca) && bytes.Equal(id.cert, other.cert) && bytes.Equal(id.key, other.key)
-}
-
-// config makes the TLS configuration of a client; now is the clock that
-// validity is judged by: the node's own, as etcdctl there would.
-func (id identity) config(now func() time.Time) (*tls.Config, error) {
-	c := &tls.Config{
-		MinVersion: tls.VersionTLS12, ServerName: id.host, NextProtos: []string{"h2"}, Time: now,
-	}
-	if len(id.ca) > 0 {
-		c.RootCAs = x509.NewCertPool()
-		if !c.RootCAs.AppendCertsFromPEM(id.ca) {
-			return nil, errors.New("the CA file contains no certificate")
-		}
-	}
-	if len(id.cert) > 0 && len(id.key) > 0 {
-		pair, err := tls.X509KeyPair(id.cert, id.key)
-		if err != nil {
-			return nil, errors.New("the certificate and private key do not match or cannot be read")
-		}
-		c.Certificates = []tls.Certificate{pair}
-	}
-	return c, nil
-}
 
 // CertSoon is how long before its end a certificate has to be renewed.
 const CertSoon = 30 * 24 * time.Hour
@@ -79,16 +38,31 @@ func (f Facts) Expired(n nodeops.NodeFacts, c nodeops.CertFacts) bool {
 	return !c.NotAfter.IsZero() && f.certClock(n).After(c.NotAfter)
 }
 
-// secret is a private key in memory. Nothing prints, formats or marshals it;
-// it leaves this package only inside a tls.Config.
-type secret []byte
-
-func (secret) String() string { return etcdconf.Masked }
-
-func (secret) GoString() string { return etcdconf.Masked }
-
-func (secret) Format(s fmt.State, _ rune) { _, _ = s.Write([]byte(etcdconf.Masked)) }
-
-func (secret) MarshalJSON() ([]byte, error) { return []byte(`"` + etcdconf.Masked + `"`), nil }
-
-func (secret) MarshalText() ([]byte, error) { return []byte(etcdconf.Masked), nil }
+// AuthorityFor finds a private key with which a certificate can be signed so that those who
+// look at it on a node trust it: on the node itself, or else on another one that was reached.
+// For a machine that has no settings yet, name one that has.
+func (f Facts) AuthorityFor(node, use string) (signer string, a nodeops.AuthorityFacts, ok bool) {
+	h, err := f.Host(node)
+	trusted, known := nodeops.FindCert(h, nodeops.CertSigners[use])
+	if err != nil || !known {
+		return "", a, false
+	}
+	nodes := slices.Clone(f.Nodes)
+	slices.SortStableFunc(nodes, func(x, y nodeops.NodeFacts) int {
+		switch {
+		case x.Node == node && y.Node != node:
+			return -1
+		case y.Node == node && x.Node != node:
+			return 1
+		}
+		return 0
+	})
+	for _, n := range nodes {
+		for _, a := range n.Authorities {
+			if n.Reachable && slices.Contains(trusted.KeyIDs, a.ID) {
+				return n.Node, a, true
+			}
+		}
+	}
+	return "", a, false
+}

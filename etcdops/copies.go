@@ -90,15 +90,6 @@ func MarkMember(n nodeops.NodeFacts) string {
 	return fmt.Sprintf("%t %s %s %t", e.Answers, e.ClusterID, e.MemberID, n.Data.HasDB)
 }
 
-// isStillValid leaves out copies that are not what they were.
-func isStillValid(c CopiesFacts, f *Facts) CopiesFacts {
-	c.List = slices.DeleteFunc(slices.Clone(c.List), func(one Copy) bool {
-		n, ok := f.NodeByName(one.Node)
-		return !ok && one.Node != LocalNode || one.IsMemberData() && one.Mark != MarkMember(n)
-	})
-	return c
-}
-
 // Reference is the copy with which the others were compared; ok is false where there is none.
 func (c CopiesFacts) Reference() (Copy, bool) {
 	i := slices.IndexFunc(c.List, func(c Copy) bool { return c.Reference })
@@ -117,82 +108,7 @@ func (c CopiesFacts) Of(node string) (Copy, bool) {
 	return c.List[i], true
 }
 
-// How long looking at copies may take, and how large an answer may be.
-const (
-	// searchLimit bounds the search on a node, with sending the program there: nobody waits longer for
-	// a diagnosis, however slow the line is. Of the node it says then that it was not searched.
-	searchLimit = 45 * time.Second
-	// readFor is how long a node reads its files; what was not reached in that time is listed and
-	// not read.
-	readFor      = 8 * time.Second
-	copiesLimit  = readFor + 10*time.Second
-	indexLimit   = time.Minute
-	packedLimit  = 10 * time.Second
-	copiesOutput = 8 << 20
-	indexOutput  = 256 << 20
-	// copiesLast is how long a search counts: a run looks at the cluster again and again. One that
-	// did not get everywhere is not repeated so soon.
-	copiesLast  = time.Minute
-	unseenLasts = 5 * time.Minute
-	// mostCompared bounds how many backups are compared, the newest first. The members' data does not count.
-	mostCompared = 3
-	// smallPacked is how large a database in a packed copy may be that is compared beside others: it
-	// has to be unpacked for it.
-	smallPacked = 200 << 20
-)
-
-// isSlowToCompare reports whether comparing a copy takes long.
-func isSlowToCompare(c Copy) bool {
-	return c.ReadLate || c.Packing != etcddb.Plain && c.ContentBytes > smallPacked
-}
-
-func searchLifetime(c CopiesFacts) time.Duration {
-	if len(c.Unseen) > 0 {
-		return unseenLasts
-	}
-	return copiesLast
-}
-
-func listFileMarks(c CopiesFacts) []string {
-	var all []string
-	for _, one := range c.List {
-		if one.IsMemberData() {
-			all = append(all, one.Node+" "+one.Mark)
-		}
-	}
-	slices.Sort(all)
-	return slices.Compact(all)
-}
-
-// marksOf are the marks of all members that have data.
-func marksOf(f *Facts) []string {
-	var all []string
-	for _, n := range f.Nodes {
-		if n.Endpoint.Answers || n.Reachable && n.Data.HasDB {
-			all = append(all, n.Node+" "+MarkMember(n))
-		}
-	}
-	slices.Sort(all)
-	return all
-}
-
-// ofThisEtcd leaves out the data of another etcd that the machine runs. Two on one machine differ by the ports
-// of their members; addresses may have changed since a copy was made. One that tells no member stays.
-func ofThisEtcd(f Facts, n nodeops.NodeFacts, found []Copy) []Copy {
-	ours := portsOf(n.Env.PeerURLs())
-	for _, m := range f.Members {
-		ours = append(ours, portsOf(m.PeerURLs)...)
-	}
-	if len(n.OtherEtcd) == 0 || len(ours) == 0 {
-		return found
-	}
-	return slices.DeleteFunc(found, func(c Copy) bool {
-		theirs := portsOf(c.PeerURLs)
-		return len(theirs) > 0 && !slices.ContainsFunc(theirs, func(port string) bool { return slices.Contains(ours, port) })
-	})
-}
-
-func portsOf(urls []string) []string {
+func PortsOf(urls []string) []string {
 	var ports []string
 	for _, one := range urls {
 		if u, err := url.Parse(one); err == nil && u.Port() != "" {
@@ -244,4 +160,30 @@ func SortCopies(list []Copy) {
 		}
 		return cmp.Or(byRecency(a, b), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Path, b.Path))
 	})
+}
+
+// A search reads for seconds only, but the guards of a restore go by its result. So a large backup gets its content
+// from the inspection, which has no such limit.
+
+// IsUnread reports whether the search has listed a backup, but had no time to read it.
+func (c CopiesFacts) IsUnread(node, path string) bool { return c.FindUnread(node, path) >= 0 }
+
+func (c CopiesFacts) FindUnread(node, path string) int {
+	return slices.IndexFunc(c.List, func(one Copy) bool {
+		return one.Node == node && one.Path == path && !one.IsMemberData() && one.Condition == etcddb.Unread && one.Error == ""
+	})
+}
+
+// Served is what the cluster serves now, as a copy: by the member that has the most of it.
+func (f Facts) Served() (Copy, bool) {
+	var best nodeops.NodeFacts
+	for _, n := range f.Nodes {
+		if n.Endpoint.Answers && (best.Node == "" || n.Endpoint.Revision > best.Endpoint.Revision) {
+			best = n
+		}
+	}
+	if best.Node == "" {
+		return Copy{}, false
+	}
+	return AddServedCopy(best, nil)[0], true
 }

@@ -94,7 +94,7 @@ func (f Facts) FindLossSince(k etcddb.Kubernetes, lastUsed time.Time) Loss {
 // holdsObjects reports whether a file is an intact copy of the Kubernetes that the nodes were set up for.
 func (f Facts) holdsObjects(c Copy) bool {
 	return c.Kind != etcddb.Member && c.Condition == etcddb.Whole && c.Kubernetes.Known() && !c.Empty &&
-		!f.CAsCreatedAfter(c.Moment()) && (f.knowsPeer(c.PeerURLs) || c.IsRestoredAlone())
+		!f.CAsCreatedAfter(c.Moment()) && (f.KnowsPeer(c.PeerURLs) || c.IsRestoredAlone())
 }
 
 // precedes reports whether k is another Kubernetes, created after the last use of the copy.
@@ -109,41 +109,25 @@ func (c Copy) IsRestoredAlone() bool {
 
 // servesOwnAPI reports whether the node's API server keeps its objects in this etcd, and not only its events.
 func servesOwnAPI(n nodeops.NodeFacts) bool {
-	ours := portsOf(n.Env.ClientURLs())
-	return n.Platform.Traits().Pods || slices.ContainsFunc(portsOf(n.APIEtcd), func(port string) bool { return slices.Contains(ours, port) })
+	ours := PortsOf(n.Env.ClientURLs())
+	return n.Platform.Traits().Pods || slices.ContainsFunc(PortsOf(n.APIEtcd), func(port string) bool { return slices.Contains(ours, port) })
 }
 
-// markEmptyCopies sets Copy.Empty. It goes from the oldest copy to the newest, since an empty one is evidence against none.
-func markEmptyCopies(f *Facts) {
-	list := f.Copies.List
-	lastUsed := map[string]time.Time{}
-	for _, c := range list {
-		lastUsed[c.Kubernetes.UID] = nodeops.Latest(lastUsed[c.Kubernetes.UID], c.Moment())
-	}
-	for i, c := range slices.Backward(list) {
-		if n, _ := f.NodeByName(c.Node); c.Kind == etcddb.Member {
-			list[i].Empty = f.FindLoss(n.Endpoint).Evidence != ""
-		} else if c.Condition == etcddb.Whole {
-			list[i].Empty = c.Keys == 0 || f.FindLossSince(c.Kubernetes, lastUsed[c.Kubernetes.UID]).Evidence != "" && !f.isOfOtherCluster(c)
-		}
-	}
-}
-
-// isOfOtherCluster reports whether a copy has another Kubernetes than the backups of these nodes, on other addresses.
+// IsOfOtherCluster reports whether a copy has another Kubernetes than the backups of these nodes, on other addresses.
 // It may be younger than this one without having replaced it. Addresses alone do not tell, because a cluster may move.
-func (f Facts) isOfOtherCluster(c Copy) bool {
-	if !c.Kubernetes.Known() || len(c.PeerURLs) == 0 || f.knowsPeer(c.PeerURLs) || slices.Contains(c.PeerURLs, defaultPeerURL) {
+func (f Facts) IsOfOtherCluster(c Copy) bool {
+	if !c.Kubernetes.Known() || len(c.PeerURLs) == 0 || f.KnowsPeer(c.PeerURLs) || slices.Contains(c.PeerURLs, defaultPeerURL) {
 		return false
 	}
 	ranHere := slices.ContainsFunc(f.Copies.List, func(other Copy) bool {
-		return other.Kubernetes.UID == c.Kubernetes.UID && (other.IsMemberData() || f.knowsPeer(other.PeerURLs))
+		return other.Kubernetes.UID == c.Kubernetes.UID && (other.IsMemberData() || f.KnowsPeer(other.PeerURLs))
 	})
 	return !ranHere && slices.ContainsFunc(f.Copies.List, f.holdsObjects)
 }
 
 // LacksObjects reports whether an intact database file lacks the objects of this cluster.
 func (f Facts) LacksObjects(c etcddb.Copy) bool {
-	return f.FindLossSince(c.Kubernetes, Copy{Copy: c}.Moment()).Evidence != "" && !f.isOfOtherCluster(Copy{Copy: c})
+	return f.FindLossSince(c.Kubernetes, Copy{Copy: c}.Moment()).Evidence != "" && !f.IsOfOtherCluster(Copy{Copy: c})
 }
 
 // MarkEmptyFiles sets Copy.Empty where no node can be asked, so that only the files are evidence. A Kubernetes that
@@ -181,8 +165,8 @@ func (f Facts) CAsCreatedAfter(at time.Time) bool {
 	return seen
 }
 
-// knowsPeer reports whether one of the peer URLs is of these nodes. Copies of other clusters may lie on them too.
-func (f Facts) knowsPeer(urls []string) bool {
+// KnowsPeer reports whether one of the peer URLs is of these nodes. Copies of other clusters may lie on them too.
+func (f Facts) KnowsPeer(urls []string) bool {
 	var known []string
 	for _, m := range f.Members {
 		known = append(known, m.PeerURLs...)

@@ -1,7 +1,6 @@
 package etcdops
 
 import (
-	"fmt"
 	"net"
 	"net/url"
 	"path"
@@ -271,22 +270,6 @@ func wordIn(text, word string) int {
 		}
 	}
 	return -1
-}
-
-// ReadToolVersion reads what a tool of etcd says of its version; an error where it says none.
-func ReadToolVersion(answer []byte) (string, error) {
-	for line := range strings.Lines(string(answer)) {
-		name, said, ok := strings.Cut(line, "ersion:")
-		if v, isVersion := nodeops.ParseVersion(said); ok && isVersion && strings.HasPrefix(name, "etcd") {
-			return v.String(), nil
-		}
-	}
-	return "", fmt.Errorf("no version in %q", nodeops.TruncateLine(firstOf(answer)))
-}
-
-func firstOf(text []byte) string {
-	line, _, _ := strings.Cut(string(text), "\n")
-	return line
 }
 
 // HostsInPlace are the hosts in the addresses of one member's settings, each with the one that

@@ -146,13 +146,3 @@ func (p PotentialLoss) Describe(formatAge func(time.Duration) string) msg.Msg {
 	}
 	return msg.M("archive.risks", "databases", risks[0], "disks", risks[1])
 }
-
-// parseFirstEntry reads the name of a WAL's file, SEQUENCE-INDEX.wal. etcd gives the very first one the index 0.
-func parseFirstEntry(name string) uint64 {
-	_, hex, _ := strings.Cut(strings.TrimSuffix(name, ".wal"), "-")
-	index, err := strconv.ParseUint(hex, 16, 64)
-	if err != nil {
-		return 0
-	}
-	return max(1, index)
-}

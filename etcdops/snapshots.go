@@ -16,13 +16,13 @@ import (
 func (f Facts) Snapshots() []nodeops.Snapshot {
 	var all []nodeops.Snapshot
 	for _, n := range f.Nodes {
-		all = append(all, f.Copies.listMissed(n)...)
+		all = append(all, f.Copies.ListMissed(n)...)
 	}
 	for _, c := range f.Copies.List {
 		empty := c.Empty || c.Condition == etcddb.Whole && c.Keys == 0 // a member that was started without its data leaves one
 		if c.Kind != etcddb.Member && !empty {
 			s := c.ToSnapshot()
-			s.Foreign = f.isOfOtherCluster(c)
+			s.Foreign = f.IsOfOtherCluster(c)
 			all = append(all, s)
 		}
 	}
@@ -35,8 +35,8 @@ func (f Facts) Snapshots() []nodeops.Snapshot {
 	return all
 }
 
-// listMissed returns the snapshots that the probe saw on a node, and the search did not get to.
-func (c CopiesFacts) listMissed(n nodeops.NodeFacts) []nodeops.Snapshot {
+// ListMissed returns the snapshots that the probe saw on a node, and the search did not get to.
+func (c CopiesFacts) ListMissed(n nodeops.NodeFacts) []nodeops.Snapshot {
 	if _, unseen := c.Unseen[n.Node]; !c.LookedAt.IsZero() && !unseen && len(c.Unsearched[n.Node]) == 0 {
 		return nil
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/backupfile"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/kubeobject"
@@ -297,7 +298,7 @@ func newerThanSnapshot(in *planning.Input) guard.Rule {
 				said = rest
 			}
 			newer, known := newerFile(f, c)
-			file := msg.M("guard.newer-data-exists.file", "node", etcdops.DescribeNode(newer.Node), "path", newer.Path, "n", c.To.CountMissing(),
+			file := msg.M("guard.newer-data-exists.file", "node", collect.DescribeNode(newer.Node), "path", newer.Path, "n", c.To.CountMissing(),
 				"arguments", formatRestoreArguments(in, newer))
 			switch {
 			case known && said.Status == engine.Pass:

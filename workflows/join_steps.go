@@ -10,6 +10,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
@@ -289,7 +290,7 @@ func (sb joinSteps) programs(node string, like nodeops.NodeFacts) engine.Step {
 			if err != nil {
 				return err
 			}
-			if got, err := etcdops.ReadToolVersion(r.Stdout); err != nil || want[name] != "" && got != want[name] {
+			if got, err := collect.ReadToolVersion(r.Stdout); err != nil || want[name] != "" && got != want[name] {
 				return msg.Error{Msg: msg.M("join.version", "node", node, "tool", name, "got", got, "want", want[name])}
 			}
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
 	"github.com/novatui/novatui/etcdops/nodeops"
@@ -174,7 +175,7 @@ func narrowRebuild(f etcdops.Facts, v etcdops.Verdict, r planning.Request) plann
 
 // prepareRebuild reads the backup, and surveys the nodes for it.
 func prepareRebuild(ctx context.Context, site Site, stored planning.Stored, r planning.Request, known []nodeops.Snapshot) (planning.Stored, error) {
-	conns, can := site.(etcdops.Conns)
+	conns, can := site.(collect.Conns)
 	switch {
 	case !can:
 		return stored, fmt.Errorf("connecting to the nodes: %w", errors.ErrUnsupported)

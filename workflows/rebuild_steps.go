@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
@@ -197,7 +197,7 @@ func (sb rebuildSteps) InstallPods() []engine.Step {
 func verifyOldClusterGone(sb *stepkit.Builder) engine.Step {
 	s := stepkit.New("old-gone", sb.In.Rebuild.Targets[0].Node, remote.Read)
 	s.Do = func(ctx context.Context, _ *engine.Exec) error {
-		conns, can := sb.Live.Source.(etcdops.Conns)
+		conns, can := sb.Live.Source.(collect.Conns)
 		if !can {
 			return fmt.Errorf("connecting through the nodes: %w", errors.ErrUnsupported)
 		}

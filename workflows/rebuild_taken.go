@@ -10,6 +10,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
@@ -23,7 +24,7 @@ import (
 
 // backupSite is a Site that knows directories of this machine with backups.
 type backupSite interface {
-	etcdops.Conns
+	collect.Conns
 	ListBackupDirs() []string
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
@@ -19,7 +20,7 @@ import (
 
 // editExporter is a Site that can read a member's objects.
 type editExporter interface {
-	ExportEdits(ctx context.Context, f etcdops.Facts, node string) (etcdops.ExportedEdits, error)
+	ExportEdits(ctx context.Context, f etcdops.Facts, node string) (collect.ExportedEdits, error)
 }
 
 const (

@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
@@ -106,7 +107,7 @@ func (sb restoreSteps) markOldMembersRemoved(node string) []engine.Step {
 	}
 	h, tag := sb.Host(node), sb.In.Request.Tag
 	at := slices.Index(query.NodeNames(sb.In.Facts), node)
-	slots, names := make([]string, etcdops.LogParts), make([]string, etcdops.LogParts)
+	slots, names := make([]string, collect.LogParts), make([]string, collect.LogParts)
 	for i := range slots {
 		names[i] = fmt.Sprintf("old-members-%d-%d", at, i)
 		slots[i] = "@{" + names[i] + "}"
@@ -114,12 +115,12 @@ func (sb restoreSteps) markOldMembersRemoved(node string) []engine.Step {
 	file := fmt.Sprintf("restored-log-%d", at)
 	read, readErr := h.StagedLog(tag)
 	write, writeErr := h.WriteStagedLog(tag, "@{"+file+"}", slots...)
-	probe := func(ctx context.Context, x *engine.Exec) (etcdops.RestoredLog, error) {
+	probe := func(ctx context.Context, x *engine.Exec) (collect.RestoredLog, error) {
 		r, err := x.Run(ctx, node, read)
 		if err != nil {
-			return etcdops.RestoredLog{}, err
+			return collect.RestoredLog{}, err
 		}
-		return etcdops.ParseRestoredLog(r.Stdout)
+		return collect.ParseRestoredLog(r.Stdout)
 	}
 	return []engine.Step{{
 		ID: planning.StepID("bury", node), Node: node, Effect: remote.Change,

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
@@ -120,7 +120,7 @@ func (sb restoreSteps) copyAndMark(s engine.Step) engine.Step {
 			return err
 		}
 		var asked error
-		log, err := etcdops.ReadLogEnd(func(all bool) (r remote.Result, err error) {
+		log, err := collect.ReadLogEnd(func(all bool) (r remote.Result, err error) {
 			if all {
 				end = whole
 			}
@@ -141,7 +141,7 @@ func (sb restoreSteps) copyAndMark(s engine.Step) engine.Step {
 }
 
 // markLog marks the log of the copy as committed up to its end, where it is not.
-func markLog(ctx context.Context, x *engine.Exec, node string, mark remote.Command, log etcdops.LogEnd) error {
+func markLog(ctx context.Context, x *engine.Exec, node string, mark remote.Command, log collect.LogEnd) error {
 	record, err := log.Committed()
 	if err != nil || record == "" {
 		return err

@@ -17,6 +17,7 @@ import (
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/backupfile"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/internal/ctxio"
@@ -58,7 +59,7 @@ func (c Client) chooseInDirectory(ctx context.Context, s *session.Session, dir s
 	if err != nil {
 		return "", err
 	}
-	return etcdops.ChooseInDirectory(ctx, c.ScratchDir, dir)
+	return collect.ChooseInDirectory(ctx, c.ScratchDir, dir)
 }
 
 // OpenLocal returns a backup file on this machine. A stream is first written to a private temporary file called

@@ -6,8 +6,8 @@ import (
 	"sync"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/agent/agentfile"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
@@ -67,8 +67,8 @@ func (a agents) FindAgent(ctx context.Context, node, arch string) (nodeops.OwnPr
 
 // agentClient runs the agent on the nodes.
 type agentClient struct {
-	conns    etcdops.Conns
-	programs *etcdops.NodePrograms
+	conns    collect.Conns
+	programs *collect.NodePrograms
 }
 
 func (a agentClient) run(ctx context.Context, h nodeops.Host, do nodeops.OnNode) ([]byte, error) {

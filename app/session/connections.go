@@ -11,7 +11,7 @@ import (
 
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/debuglog"
 	"github.com/novatui/novatui/remote/inventory"
@@ -24,7 +24,7 @@ type connections struct {
 	cluster   *inventory.Cluster
 	transport *ssh.Transport
 	pool      *ssh.Pool
-	login     *etcdops.Login
+	login     *collect.Login
 
 	mu sync.Mutex
 	// fresh are connections that replaced ones whose answer was lost; replaced
@@ -49,7 +49,7 @@ type connections struct {
 func newConnections(o *Options, cluster *inventory.Cluster) *connections {
 	transport := ssh.New(o.SSH)
 	return &connections{
-		options: o, cluster: cluster, transport: transport, pool: ssh.NewPool(transport, cluster.Nodes), login: etcdops.NewLogin(o.Etcd, o.SSH.Asker),
+		options: o, cluster: cluster, transport: transport, pool: ssh.NewPool(transport, cluster.Nodes), login: collect.NewLogin(o.Etcd, o.SSH.Asker),
 		fresh: map[string]remote.Conn{}, reached: map[string]bool{},
 		silent: map[string]silence{}, lately: map[string]silence{}, refused: map[string]error{},
 	}
@@ -261,7 +261,7 @@ func (c *connections) retry(nodes []string) {
 }
 
 // runCommand fails unless a command succeeds on a node. doing begins the error, except that of the connection.
-func runCommand(ctx context.Context, conns etcdops.Conns, node, doing string, command remote.Command, streams remote.Streams) (stdout []byte, err error) {
+func runCommand(ctx context.Context, conns collect.Conns, node, doing string, command remote.Command, streams remote.Streams) (stdout []byte, err error) {
 	conn, err := conns.Conn(ctx, node)
 	if err != nil {
 		return nil, err

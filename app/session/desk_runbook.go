@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/monitor"
 	"github.com/novatui/novatui/etcdops/nodeops"
@@ -67,7 +68,7 @@ func (d *Desk) probeRepeatedly(ctx context.Context, record func(monitor.Probe)) 
 }
 
 // awaitChange returns when a poll differs from facts, or the next probe is due.
-func awaitChange(ctx context.Context, collector *etcdops.Collector, facts etcdops.Facts) {
+func awaitChange(ctx context.Context, collector *collect.Collector, facts etcdops.Facts) {
 	for due := time.Now().Add(watchProbeEvery); waitFor(ctx, watchPollEvery) && time.Now().Before(due); {
 		polled, err := collector.Status(ctx, facts)
 		if err != nil || !slices.EqualFunc(facts.Nodes, polled.Nodes, isUnchanged) {

@@ -16,6 +16,7 @@ import (
 	"github.com/novatui/novatui/app/backup/walarchive"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
 	"github.com/novatui/novatui/etcdops/nodeops"
@@ -116,9 +117,9 @@ func (s *Session) outdateSearches() {
 }
 
 // list says where this machine has backups, without accessing them.
-func (b *localBackups) list() etcdops.LocalBackups {
+func (b *localBackups) list() collect.LocalBackups {
 	b.mu.Lock()
-	local := etcdops.LocalBackups{Scratch: string(b.options.Dirs), Chosen: b.chosen, DateArchives: walarchive.DateArchives}
+	local := collect.LocalBackups{Scratch: string(b.options.Dirs), Chosen: b.chosen, DateArchives: walarchive.DateArchives}
 	b.mu.Unlock()
 	if info, err := os.Stat(b.options.Dirs.savedSnapshots()); err == nil && b.options.Dirs != "" {
 		local.Changed, local.Saved = info.ModTime(), b.options.Dirs.readRecords()

@@ -13,6 +13,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/backupfile"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/nodeops"
@@ -26,8 +27,8 @@ import (
 type prober struct {
 	options        *Options
 	conns          *connections
-	programs       *etcdops.NodePrograms
-	collector      *etcdops.Collector
+	programs       *collect.NodePrograms
+	collector      *collect.Collector
 	findFullBackup func(etcdops.Facts) string
 	listStops      func(etcdops.Facts) []etcdops.RunStop
 	// endedHolders is what the last diagnosis has found, for the facts that a run collects.
@@ -64,8 +65,8 @@ func (s *Session) LastFacts(ctx context.Context) (etcdops.Facts, error) {
 	return f, err
 }
 
-func (p *prober) newCollector(cluster inventory.Cluster, conns etcdops.Conns) *etcdops.Collector {
-	collector := etcdops.NewCollector(configOf(cluster), cluster.Nodes, conns)
+func (p *prober) newCollector(cluster inventory.Cluster, conns collect.Conns) *collect.Collector {
+	collector := collect.NewCollector(configOf(cluster), cluster.Nodes, conns)
 	collector.UsePrograms(p.programs)
 	collector.UseLogin(p.conns.login)
 	return collector

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
@@ -77,7 +77,7 @@ func putTarget(h nodeops.Host, file, path string) string {
 
 // nodeFiles moves snapshots and archives between this machine and one node.
 type nodeFiles struct {
-	conns etcdops.Conns
+	conns collect.Conns
 	host  nodeops.Host
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/remote/ssh"
@@ -29,7 +30,7 @@ type Options struct {
 	SSH  ssh.Options
 	Dirs StateDir
 	// Etcd is for a cluster with etcd's authentication enabled.
-	Etcd etcdops.Credentials
+	Etcd collect.Credentials
 	// Led is how the operator was led to the cluster. Every run keeps it, so that the commands that are shown
 	// with a run's name need nothing more than that name.
 	Led engine.Origin
@@ -61,7 +62,7 @@ type Session struct {
 	conns     *connections
 	agent     agentClient
 	backups   *localBackups
-	collector *etcdops.Collector
+	collector *collect.Collector
 	prober    *prober
 	// streams are the piped snapshots that end with the session.
 	streams []string
@@ -76,7 +77,7 @@ var (
 func New(cluster inventory.Cluster, o Options) *Session {
 	s := &Session{Options: o, cluster: cluster}
 	s.conns = newConnections(&s.Options, &s.cluster)
-	s.agent = agentClient{s.conns, etcdops.NewNodePrograms(newAgents(o.SSH.Warn))}
+	s.agent = agentClient{s.conns, collect.NewNodePrograms(newAgents(o.SSH.Warn))}
 	s.backups = &localBackups{options: &s.Options, cluster: &s.cluster}
 	s.prober = &prober{options: &s.Options, conns: s.conns, programs: s.agent.programs, findFullBackup: s.backups.findFullBackup}
 	s.collects()

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
 	"github.com/novatui/novatui/etcdops/nodeops"
@@ -153,7 +154,7 @@ func (s site) CountKeys(ctx context.Context, node string, revision int64) (int64
 }
 
 // ExportEdits returns the objects that people have changed only on a node's member.
-func (s site) ExportEdits(ctx context.Context, f etcdops.Facts, node string) (etcdops.ExportedEdits, error) {
+func (s site) ExportEdits(ctx context.Context, f etcdops.Facts, node string) (collect.ExportedEdits, error) {
 	return s.collector.ExportEdits(ctx, f, node)
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
 	"github.com/novatui/novatui/etcdops/nodeops"
@@ -44,7 +45,7 @@ func (s *Session) save(ctx context.Context, path string, allowEmpty bool) (from 
 	if err != nil {
 		return "", x, err
 	}
-	x, err = s.saveSnapshot(ctx, facts, verdict, path, allowEmpty, func(to io.Writer) (etcdops.SnapshotOrigin, error) {
+	x, err = s.saveSnapshot(ctx, facts, verdict, path, allowEmpty, func(to io.Writer) (collect.SnapshotOrigin, error) {
 		origin, err := s.collector.SaveCurrent(ctx, facts, to)
 		from = origin.Node
 		return origin, err
@@ -54,7 +55,7 @@ func (s *Session) save(ctx context.Context, path string, allowEmpty bool) (from 
 
 // saveSnapshot has write fill a new file with the snapshot of a node, and verifies and remembers that.
 func (s *Session) saveSnapshot(ctx context.Context, facts etcdops.Facts, verdict etcdops.Verdict, path string, allowEmpty bool,
-	write func(io.Writer) (etcdops.SnapshotOrigin, error),
+	write func(io.Writer) (collect.SnapshotOrigin, error),
 ) (x etcddb.Inspection, err error) {
 	path = nameSnapshot(s.cluster.Name, path)
 	empty := verdict.Kubernetes.Data == etcdops.DataEmpty
@@ -68,7 +69,7 @@ func (s *Session) saveSnapshot(ctx context.Context, facts etcdops.Facts, verdict
 	if _, err := os.Stat(filepath.Dir(path)); errors.Is(err, fs.ErrNotExist) {
 		return x, msg.Error{Msg: msg.M("copies.absent", "path", filepath.Dir(path))}
 	}
-	var from etcdops.SnapshotOrigin
+	var from collect.SnapshotOrigin
 	err = SaveFile(path, "a snapshot", func(part *os.File) (err error) {
 		from, err = write(part)
 		return err

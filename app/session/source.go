@@ -13,6 +13,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
@@ -80,7 +81,7 @@ func OnNode(name string) bool {
 
 // copied is a copy that this session's cluster has.
 type copied struct {
-	collector *etcdops.Collector
+	collector *collect.Collector
 	agent     agentClient
 	facts     etcdops.Facts
 	of        etcdops.Copy
@@ -210,14 +211,14 @@ func (s *Session) Deleted(ctx context.Context, prefix string) (map[string][]byte
 }
 
 // ListDeletions is Deleted with the revisions.
-func (s *Session) ListDeletions(ctx context.Context, prefix string) (etcdops.Deletions, error) {
+func (s *Session) ListDeletions(ctx context.Context, prefix string) (collect.Deletions, error) {
 	facts, err := s.LastFacts(ctx)
 	if err != nil {
-		return etcdops.Deletions{}, err
+		return collect.Deletions{}, err
 	}
 	deletions, err := s.collector.ListDeletions(ctx, facts, prefix)
 	if err != nil {
-		return etcdops.Deletions{}, fmt.Errorf("looking for what was deleted: %w", err)
+		return collect.Deletions{}, fmt.Errorf("looking for what was deleted: %w", err)
 	}
 	return deletions, nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/app/recovery/rollforward"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/nodeops"
@@ -67,8 +68,8 @@ func (s *Session) SaveNewest(ctx context.Context, file string, allowEmpty bool) 
 		return saved, err
 	}
 	return s.saveWithoutQuorum(ctx, facts, func(node string, write func(io.Writer) error) (etcddb.Inspection, error) {
-		return s.saveSnapshot(ctx, facts, verdict, file, allowEmpty, func(to io.Writer) (etcdops.SnapshotOrigin, error) {
-			return etcdops.SnapshotOrigin{Node: node}, write(to)
+		return s.saveSnapshot(ctx, facts, verdict, file, allowEmpty, func(to io.Writer) (collect.SnapshotOrigin, error) {
+			return collect.SnapshotOrigin{Node: node}, write(to)
 		})
 	})
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/novatui/novatui/app/output"
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/kubeobject"
 )
@@ -52,7 +52,7 @@ func findAbsent(deleted, now etcddb.Selected) map[kubeobject.Object]bool {
 }
 
 // recordDeletions notes which objects were deleted before the namespace, and so perhaps on purpose.
-func (p *Plan) recordDeletions(registry, namespace string, d etcdops.Deletions) {
+func (p *Plan) recordDeletions(registry, namespace string, d collect.Deletions) {
 	deletedAt := map[kubeobject.Object]int64{}
 	for key, revision := range d.Revisions {
 		if id, ok := kubeobject.Of(registry, key); ok {

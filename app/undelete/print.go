@@ -14,7 +14,7 @@ import (
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/app/undelete/keyring"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/remote"
@@ -26,7 +26,7 @@ func Load(ctx context.Context, keys *keyring.Keyring, from session.Source, r Req
 	if err != nil {
 		return Plan{}, clierr.BadFile(err, msg.Msg{})
 	}
-	var deleted etcdops.Deletions
+	var deleted collect.Deletions
 	if r.Live {
 		if deleted, err = keys.Session.ListDeletions(ctx, selected.Registry+"/"); err != nil {
 			return Plan{}, err

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 )
 
@@ -64,7 +64,7 @@ func TestDeletedObjectsAreToldFromExistingOnes(t *testing.T) {
 		"created again since":          {100, 90, 600, 0},
 		"after an older deletion":      {100, 50, 60, 1},
 	} {
-		plan.recordDeletions("/registry", "mail", etcdops.Deletions{
+		plan.recordDeletions("/registry", "mail", collect.Deletions{
 			Revisions:   map[string]int64{gone: c.goneAt, mail: 500, "/registry/events/mail/expired": 900},
 			Terminating: map[string]int64{mail: c.terminatingAt}, Created: map[string]int64{mail: c.createdAt},
 		})

@@ -8,7 +8,7 @@ import (
 	"unicode"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/internal/text/textfile"
 )
@@ -16,7 +16,7 @@ import (
 // etcdLogin is --etcd-user and --etcd-password-file, and what they and the environment give for etcd's authentication.
 type etcdLogin struct {
 	user, passwordFile string
-	given              etcdops.Credentials
+	given              collect.Credentials
 }
 
 // read takes the credentials from the flags, or else from etcdctl's variables. As for etcdctl, ETCDCTL_USER may
@@ -43,7 +43,7 @@ func (l *etcdLogin) read(ctx context.Context, env environment) error {
 	if strings.ContainsFunc(user, unicode.IsControl) || strings.Contains(password, "\n") {
 		user, password = "", ""
 	}
-	l.given = etcdops.Credentials{User: user}.WithPassword(password)
+	l.given = collect.Credentials{User: user}.WithPassword(password)
 	return nil
 }
 
@@ -61,7 +61,7 @@ func readPasswordFile(ctx context.Context, path string) (string, error) {
 }
 
 // credentials adds when to prompt. A script that names no user expects no prompt, even if it has a terminal.
-func (l *etcdLogin) credentials(term *terminal) etcdops.Credentials {
+func (l *etcdLogin) credentials(term *terminal) collect.Credentials {
 	c := l.given
 	c.Prompt = term.attended() || c.User != "" && term.interactive()
 	c.PromptFirst = l.user != ""

@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/app/session/runner"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 )
 
 // snapshotOptions are for the subcommands that find the snapshots that their arguments name, here or on the nodes.
@@ -79,7 +80,7 @@ func (o *snapshotOptions) listCopies(ctx context.Context) error {
 		return err
 	}
 	for _, node := range slices.Sorted(maps.Keys(f.Copies.Unseen)) {
-		o.term.printWrapped("copies.unseen", "node", etcdops.DescribeNode(node), "why", f.Copies.Unseen[node])
+		o.term.printWrapped("copies.unseen", "node", collect.DescribeNode(node), "why", f.Copies.Unseen[node])
 	}
 	o.term.backups().PrintNova(nova)
 	return runner.RequireReachable(f)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
@@ -112,7 +113,7 @@ func adviseLoad(c *etcdops.Cause, n nodeops.NodeFacts) {
 	do := []msg.Msg{said}
 	switch l.Kind {
 	case "":
-	case etcdops.Rotating:
+	case collect.Rotating:
 		do = append(do, msg.M("relieve.load.rotating", "disk", l.Disk))
 	default:
 		do = append(do, msg.M("relieve.load.network", "kind", l.Kind))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
@@ -23,7 +24,7 @@ type sourceChooser struct {
 
 // restoreFrom recommends to restore all nodes from a file whose data is as of a moment.
 func (sc *sourceChooser) restoreFrom(node, path string, asOf time.Time, why string, pairs ...any) etcdops.Recommendation {
-	pairs = append(pairs, "node", etcdops.DescribeNode(node), "path", path, "time", shortTime(asOf))
+	pairs = append(pairs, "node", collect.DescribeNode(node), "path", path, "time", shortTime(asOf))
 	r := act(nodeops.ProcedureRestore, listNodeNames(sc.facts), why, pairs...)
 	r.Snapshot = nodepath.Join(node, path)
 	return r

@@ -16,7 +16,7 @@ var core = []unit{
 // coreRace are the packages that make race runs, whose job is concurrency. As units, all concurrent packages run under
 // the race detector, except for the tests in withoutRace.
 var coreRace = []string{
-	"remote/ssh", "workflows/engine", "workflows/engine/onnodes", "etcdops", "etcdops/data/etcddb", "app/session", "ui", "remote",
+	"remote/ssh", "workflows/engine", "workflows/engine/onnodes", "etcdops/collect", "etcdops/data/etcddb", "app/session", "ui", "remote",
 }
 
 // withoutRace are tests of concurrent packages that parse so much that the race detector would take them past their
@@ -24,7 +24,7 @@ var coreRace = []string{
 var withoutRace = []string{"cmd/novatui TestHealthyLogsHaveNoCause"}
 
 // longest are the packages with which make test begins, so that nothing waits for one of them alone.
-var longest = []string{"cmd/novatui", "test/suite", "etcdops", "remote/ssh", "workflows/engine", "workflows/engine/onnodes", "app/practice/lab", "test/chaos"}
+var longest = []string{"cmd/novatui", "test/suite", "etcdops/collect", "remote/ssh", "workflows/engine", "workflows/engine/onnodes", "app/practice/lab", "test/chaos"}
 
 // parts splits the tests whose sample takes more than about five minutes. They choose with labtest.ChooseCases.
 var parts = map[string]int{

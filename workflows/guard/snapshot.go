@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/query"
 )
@@ -19,7 +20,7 @@ func RequireTrustedSnapshot(snapshots []nodeops.Snapshot) Rule {
 	return Rule{ID: "snapshot-trusted", Evaluate: func(etcdops.Facts, etcdops.Verdict) Result {
 		for _, s := range snapshots {
 			if s.Doubt.Reason != "" {
-				return BlockOverridable(msg.M("guard.snapshot-trusted.block", "node", etcdops.DescribeNode(s.Node), "path", s.Path, "why", s.Doubt.Message())).
+				return BlockOverridable(msg.M("guard.snapshot-trusted.block", "node", collect.DescribeNode(s.Node), "path", s.Path, "why", s.Doubt.Message())).
 					WithFact("%s %s %s", s.Doubt.Reason, s.Doubt.Path, s.Doubt.Who)
 			}
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/live"
@@ -71,8 +72,8 @@ func (sb Operator) silentNodes(ctx context.Context, x *engine.Exec) ([]string, e
 // who has asked. Without must it gives up on a silent master after kubeletPatience.
 func (sb Operator) ApproveRequests(kind planning.StepKind, masters []string, must bool) engine.Step {
 	h := sb.Master()
-	requests, nodes, approve := h.Get(etcdops.RequestsPath), h.Get(etcdops.NodesPath), h.Approve("@{"+slotRequest+"}")
-	probe := func(ctx context.Context, x *engine.Exec) (open []etcdops.NodeRequest, report bool, err error) {
+	requests, nodes, approve := h.Get(collect.RequestsPath), h.Get(collect.NodesPath), h.Approve("@{"+slotRequest+"}")
+	probe := func(ctx context.Context, x *engine.Exec) (open []collect.NodeRequest, report bool, err error) {
 		asked, err := sb.retryOC(ctx, x, requests)
 		if err != nil {
 			return nil, false, err
@@ -82,10 +83,10 @@ func (sb Operator) ApproveRequests(kind planning.StepKind, masters []string, mus
 		if err = errors.Join(nodesErr, err); err != nil {
 			return nil, false, err
 		}
-		open, err = etcdops.ParseNodeRequests(asked, known, query.Without(silent, sb.In.Labels(sb.In.Gone())))
+		open, err = collect.ParseNodeRequests(asked, known, query.Without(silent, sb.In.Labels(sb.In.Gone())))
 		return open, len(query.Without(sb.In.Labels(masters), silent)) == len(masters), err
 	}
-	valid := func(r etcdops.NodeRequest) bool { return r.Valid }
+	valid := func(r collect.NodeRequest) bool { return r.Valid }
 	s := New(kind, sb.Via, remote.Change)
 	s.Commands, s.Checks = sb.OnAll(sb.Via, []remote.Command{approve}), sb.OnAll(sb.Via, []remote.Command{requests, nodes})
 	s.Probe = func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
@@ -114,7 +115,7 @@ func (sb Operator) ApproveRequests(kind planning.StepKind, masters []string, mus
 	return s
 }
 
-func (sb Operator) approve(ctx context.Context, x *engine.Exec, c remote.Command, r etcdops.NodeRequest) error {
+func (sb Operator) approve(ctx context.Context, x *engine.Exec, c remote.Command, r collect.NodeRequest) error {
 	if err := x.Set(slotRequest, r.Name); err != nil {
 		return err
 	}
@@ -166,13 +167,13 @@ func (sb Operator) RenewPods(app, node, only string) engine.Step {
 	s, slot := New("ovn-pods", node, remote.Change, "app", app), sb.nodeSlot(app, node)
 	s.ID = planning.StepID(planning.StepKind(app), node)
 	s.Commands, s.Checks = []engine.NodeCommand{sb.On(sb.Via, remove, err)}, sb.OnAll(sb.Via, []remote.Command{list})
-	probe := func(ctx context.Context, x *engine.Exec) (etcdops.Pods, error) {
+	probe := func(ctx context.Context, x *engine.Exec) (collect.Pods, error) {
 		answer, listErr := sb.retryOC(ctx, x, list)
 		silent, err := sb.silentNodes(ctx, x)
 		if err = errors.Join(listErr, err); err != nil {
-			return etcdops.Pods{}, err
+			return collect.Pods{}, err
 		}
-		return etcdops.ParsePods(answer, append(silent, sb.In.Labels(sb.In.Gone())...))
+		return collect.ParsePods(answer, append(silent, sb.In.Labels(sb.In.Gone())...))
 	}
 	renewed := func(ctx context.Context, x *engine.Exec) (bool, error) {
 		pods, err := probe(ctx, x)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
@@ -167,7 +168,7 @@ func (sb Service) ReadState(ctx context.Context, x *engine.Exec, node string, sh
 // and shows its log meanwhile.
 func (sb Service) WaitHealthy(node string) engine.Step {
 	// The limit is part of the plan's hash, so it cannot depend on a database that may grow.
-	limit := max(HealthyLimit, etcdops.AllowForColdRead(sb.In.SnapshotBytes()))
+	limit := max(HealthyLimit, collect.AllowForColdRead(sb.In.SnapshotBytes()))
 	return sb.waitForNewConfig(sb.waitStep(planning.StepWait, node, limit, func(n nodeops.NodeFacts, f etcdops.Facts) bool {
 		return n.Endpoint.Healthy && query.Lag(f, n) <= query.MaxLag
 	}))

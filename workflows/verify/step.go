@@ -11,6 +11,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
@@ -28,7 +29,7 @@ func AllowForCluster(in *planning.Input) time.Duration {
 	for _, n := range in.Facts.Nodes {
 		size = max(size, n.Endpoint.DBSize, n.Data.DBBytes)
 	}
-	return Timeout + etcdops.AllowForColdRead(size)
+	return Timeout + collect.AllowForColdRead(size)
 }
 
 // Verifier builds the last step of a procedure. It cannot build a command, so it changes nothing on the nodes.
@@ -205,10 +206,10 @@ func (vr Verifier) verifySnapshot(ctx context.Context, x *engine.Exec, f etcdops
 		return New("snapshot", msg.Msg{}, msg.M("proof.revision-low", "have", revision, "want", wantRevision), nil), nil
 	}
 	keys, err := vr.Live.Source.CountKeys(ctx, node, began)
-	if etcdops.IsDenied(err) {
+	if collect.IsDenied(err) {
 		return Skip(New("snapshot", msg.Msg{}, msg.Msg{}, nil), explainDenied(f)), nil
 	}
-	if errors.Is(err, etcdops.ErrCompacted) {
+	if errors.Is(err, collect.ErrCompacted) {
 		// The API server's own compaction, every five minutes: a late resume.
 		return New("snapshot-revision", msg.M("proof.keys-compacted", "revision", revision), msg.Msg{}, nil), nil
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/app/recovery/pointintime"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/etcdops/nodeops"
@@ -30,7 +31,7 @@ func (b *Browser) ListSnapshots(ctx context.Context) (snapshotview.Listing, erro
 	}
 	listing := snapshotview.Listing{Live: snapshotview.DescribeLive(facts), SearchedAt: facts.Copies.LookedAt}
 	for _, node := range slices.Sorted(maps.Keys(facts.Copies.Unseen)) {
-		listing.Warnings = append(listing.Warnings, msg.M("copies.unseen", "node", etcdops.DescribeNode(node), "why", facts.Copies.Unseen[node]))
+		listing.Warnings = append(listing.Warnings, msg.M("copies.unseen", "node", collect.DescribeNode(node), "why", facts.Copies.Unseen[node]))
 	}
 	local := slices.DeleteFunc(b.listLocal(ctx, &listing), func(c etcdops.Copy) bool {
 		path, _, _ := etcddb.ResolveLinks(c.Path)

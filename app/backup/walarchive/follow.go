@@ -16,6 +16,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
 	"github.com/novatui/novatui/etcdops/nodeops"
@@ -28,7 +29,7 @@ const MaxInterval = time.Minute
 
 // Cluster is what Follow needs of a session.
 type Cluster interface {
-	etcdops.Conns
+	collect.Conns
 	CollectFacts(context.Context) (etcdops.Facts, error)
 	PollEndpoint(context.Context, nodeops.NodeFacts) nodeops.EndpointFacts
 	// RememberSnapshot makes a diagnosis find the snapshot's directory.

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
@@ -51,7 +51,7 @@ func (e sourceError) Unwrap() error { return e.err }
 
 // source is the WAL of a node.
 type source struct {
-	conns etcdops.Conns
+	conns collect.Conns
 	node  nodeops.NodeFacts
 }
 

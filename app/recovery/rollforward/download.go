@@ -16,6 +16,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
 	"github.com/novatui/novatui/etcdops/nodeops"
@@ -37,13 +38,13 @@ const (
 
 // scratch is a private directory of this machine for what is read from the nodes.
 type scratch struct {
-	conns  etcdops.Conns
+	conns  collect.Conns
 	dir    string
 	remove func()
 }
 
 // newScratch creates a directory inside parent.
-func newScratch(conns etcdops.Conns, parent string) (scratch, error) {
+func newScratch(conns collect.Conns, parent string) (scratch, error) {
 	if err := os.MkdirAll(parent, 0o700); err != nil {
 		return scratch{}, fmt.Errorf("creating a directory for the replay: %w", err)
 	}

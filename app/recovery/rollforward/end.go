@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/app/recovery/rescue"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
@@ -72,7 +73,7 @@ func (n *newest) findLaterCopy(f etcdops.Facts) lineage.Doubt {
 		case c.Condition != etcddb.Whole || c.Revision <= n.Revision || c.Kubernetes.UID != kubernetes:
 		case c.Kind == etcddb.Snapshot && n.History.HasLeftBehind(c.Copy, f.Copies.Restores):
 		case c.Kind == etcddb.Snapshot && c.Doubt.Reason == "" && c.Modified.After(n.base.Modified):
-			return lineage.Doubt{Gravity: lineage.Evident, Reason: msg.M("replay.later-snapshot", "node", etcdops.DescribeNode(c.Node), "path", c.Path, "revision", c.Revision, "reached", n.Revision)}
+			return lineage.Doubt{Gravity: lineage.Evident, Reason: msg.M("replay.later-snapshot", "node", collect.DescribeNode(c.Node), "path", c.Path, "revision", c.Revision, "reached", n.Revision)}
 		case (c.Kind == etcddb.Member || c.Kind == etcddb.Data) && !n.History.ExcludesDatabase(c.Node):
 			return lineage.Doubt{Gravity: lineage.Evident, Reason: msg.M("replay.later-member", "node", c.Node, "revision", c.Revision, "reached", n.Revision)}
 		}

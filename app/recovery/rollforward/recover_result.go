@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/etcdops/nodeops"
@@ -121,7 +122,7 @@ func (f *Files) findLaterSnapshot(made Recovered, o Options) msg.Msg {
 		switch c := in.Database; {
 		case o.History.HasLeftBehind(c, f.restores):
 		case c.Revision > end && c.Kubernetes.AsOf.IsZero():
-			return msg.M("replay.later-snapshot", "node", etcdops.DescribeNode(etcdops.LocalNode), "path", in.Name, "revision", c.Revision, "reached", end)
+			return msg.M("replay.later-snapshot", "node", collect.DescribeNode(etcdops.LocalNode), "path", in.Name, "revision", c.Revision, "reached", end)
 		case c.Revision <= made.Revision && in.Name != made.Base && made.Rescue == nil && c.Kubernetes.AsOf.After(made.Content.Kubernetes.AsOf):
 			return msg.M("replay.rival", "nodes", []string{in.Name})
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/novatui/novatui/app/recovery/rescue"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
@@ -27,7 +28,7 @@ import (
 
 // Request names a snapshot that was inspected, and how far to replay it.
 type Request struct {
-	Conns etcdops.Conns
+	Conns collect.Conns
 	Facts etcdops.Facts
 	// Dir gets the work files and the result, whose name contains Name.
 	Dir, Name string

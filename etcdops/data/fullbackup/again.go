@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
@@ -28,7 +28,7 @@ func (r Rebuild) Relocate(dir string, roots ...string) (Rebuild, bool) {
 }
 
 // SurveyAgain matches the archives with the targets among the nodes once more, and surveys them. It changes nothing.
-func (r Rebuild) SurveyAgain(ctx context.Context, conns etcdops.Conns, nodes []nodeops.NodeFacts) ([]Target, error) {
+func (r Rebuild) SurveyAgain(ctx context.Context, conns collect.Conns, nodes []nodeops.NodeFacts) ([]Target, error) {
 	return surveyTargets(ctx, conns, r.Backup, slices.DeleteFunc(slices.Clone(nodes), func(n nodeops.NodeFacts) bool {
 		return !n.Reachable || !slices.Contains(r.Nodes(), n.Node)
 	}))

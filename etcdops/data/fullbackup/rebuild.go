@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
@@ -37,7 +38,7 @@ type Target struct {
 }
 
 // Prepare matches the archives of a backup with the given nodes, and surveys those that have one. It changes nothing.
-func Prepare(ctx context.Context, conns etcdops.Conns, b Backup, peerURLs []string, nodes []nodeops.NodeFacts) (Rebuild, error) {
+func Prepare(ctx context.Context, conns collect.Conns, b Backup, peerURLs []string, nodes []nodeops.NodeFacts) (Rebuild, error) {
 	r := Rebuild{Backup: b, PeerURLs: peerURLs}
 	if !b.FindProblem().Zero() {
 		return r, nil
@@ -49,7 +50,7 @@ func Prepare(ctx context.Context, conns etcdops.Conns, b Backup, peerURLs []stri
 	return r, err
 }
 
-func surveyTargets(ctx context.Context, conns etcdops.Conns, b Backup, nodes []nodeops.NodeFacts) ([]Target, error) {
+func surveyTargets(ctx context.Context, conns collect.Conns, b Backup, nodes []nodeops.NodeFacts) ([]Target, error) {
 	targets := matchArchives(b, nodes)
 	errs := remote.Each(targets, func(i int, t Target) (err error) {
 		at := slices.IndexFunc(nodes, func(n nodeops.NodeFacts) bool { return n.Node == t.Node })
@@ -140,7 +141,7 @@ const dialLimit = 3 * time.Second
 // FindAlive returns the addresses of the old cluster at which a server shows a certificate of the backup's CAs, as
 // seen from the first target: those of the members that are not rebuilt, and the API endpoint, behind which there may be
 // a node that joined after the backup.
-func (r Rebuild) FindAlive(ctx context.Context, conns etcdops.Conns) ([]string, error) {
+func (r Rebuild) FindAlive(ctx context.Context, conns collect.Conns) ([]string, error) {
 	if len(r.Targets) == 0 {
 		return nil, nil
 	}

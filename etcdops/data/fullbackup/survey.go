@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
@@ -52,7 +52,7 @@ const surveyTimeout = 2 * time.Minute
 
 var errTruncated = errors.New("the output is truncated")
 
-func runSurvey(ctx context.Context, conns etcdops.Conns, t Target, root string) (Survey, error) {
+func runSurvey(ctx context.Context, conns collect.Conns, t Target, root string) (Survey, error) {
 	conn, err := conns.Conn(ctx, t.Node)
 	if err != nil {
 		return Survey{}, err
