@@ -21,7 +21,7 @@ import (
 // commands would stay in their sentence.
 func TestTextsWithCommandsGoThroughTheLayout(t *testing.T) {
 	pr := msg.New("en").Marked()
-	for _, file := range goFiles(t, "cmd/novatui") {
+	for _, file := range goFiles(t, "cmd/novatui", "app") {
 		source, err := os.ReadFile(filepath.Join("../..", file))
 		if err != nil {
 			t.Fatal(err)
