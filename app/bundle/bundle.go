@@ -73,15 +73,24 @@ type Planning struct {
 // Summary is a verdict without its wording.
 type Summary struct {
 	State     etcdops.ClusterState `json:"state"`
-	Causes    []etcdops.CauseRef   `json:"causes,omitempty"`
+	Causes    []CauseRef           `json:"causes,omitempty"`
 	Procedure nodeops.Procedure    `json:"procedure"`
 }
+
+// CauseRef is an etcdops.CauseRef whose ID is no plain string: those are all redacted and anonymized.
+type CauseRef struct {
+	ID   CauseID `json:"id"`
+	Node string  `json:"node,omitempty"`
+}
+
+// CauseID is the ID of an etcdops.Cause.
+type CauseID string
 
 // Summarize returns the summary of a verdict.
 func Summarize(v etcdops.Verdict) Summary {
 	s := Summary{State: v.State, Procedure: v.Recommended.Procedure}
 	for _, c := range v.Causes {
-		s.Causes = append(s.Causes, c.Ref())
+		s.Causes = append(s.Causes, CauseRef{CauseID(c.ID), c.Node})
 	}
 	return s
 }
@@ -90,7 +99,7 @@ func Summarize(v etcdops.Verdict) Summary {
 func (s Summary) String() string {
 	var causes []string
 	for _, c := range s.Causes {
-		causes = append(causes, strings.TrimSuffix(c.ID+"@"+c.Node, "@"))
+		causes = append(causes, strings.TrimSuffix(string(c.ID)+"@"+c.Node, "@"))
 	}
 	slices.Sort(causes)
 	return fmt.Sprintf("state=%s causes=%s fix=%s", s.State, strings.Join(causes, ","), s.Procedure)

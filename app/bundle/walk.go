@@ -8,7 +8,6 @@ import (
 	"regexp"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 )
 
@@ -63,8 +62,8 @@ func visitAll[T any](b *Bundle, visit func(*T)) {
 	})
 }
 
-// rewriteTexts replaces each text that may come from a cluster. Enumerations, the IDs of causes, and the IDs and
-// argument names of messages are the program's own.
+// rewriteTexts replaces each text that may come from a cluster. Enumerations, and the IDs and argument names of
+// messages, are the program's own.
 func rewriteTexts(b *Bundle, rewrite func(string) string) {
 	var visit func(reflect.Value) bool
 	visit = func(v reflect.Value) bool {
@@ -73,9 +72,6 @@ func rewriteTexts(b *Bundle, rewrite func(string) string) {
 			if found != &b.Schema && found != &b.Version {
 				*found = rewrite(*found)
 			}
-		case *etcdops.CauseRef:
-			found.Node = rewrite(found.Node)
-			return false
 		case *msg.Msg:
 			for name, argument := range found.Args {
 				walk(reflect.ValueOf(&argument).Elem(), visit)
