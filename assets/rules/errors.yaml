@@ -391,8 +391,7 @@
   cause: unknown-flag
   exits: true
   match:
-    - {line: [flag provided but not defined, unrecognized feature gate]}
-    - {regexp: ['unknown (?:shorthand )?flag']}
+    - {line: [$unknown-flag, unknown shorthand flag, unrecognized feature gate]}
 - id: own-url
   cause: initial-cluster-mismatch
   exits: true

@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
@@ -289,7 +290,7 @@ func WALBehindDatabase(f etcdops.Facts, node string) bool {
 func failsToPublish(c *nodeCase) bool {
 	r := c.newest()
 	return r != nil && slices.ContainsFunc(r.lines[r.served+1:], func(l etcdlog.Line) bool {
-		return strings.Contains(l.Msg, "failed to publish local member") || strings.Contains(l.Msg, "publish error")
+		return logrules.NotPublished.In(l.Msg)
 	})
 }
 

@@ -232,14 +232,10 @@ func readServerLog(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum,
 	}
 }
 
-// noBootstrapData is what a server exits with if its database has no /bootstrap key at all. It goes on to blame the
-// token, but a wrong one has another message (k3s-io/k3s, pkg/cluster/bootstrap.go and storage.go).
-const noBootstrapData = "no bootstrap data found in datastore"
-
 // checkEmptyDatastore reports a server that bootstrapped an empty member beside the cluster, and was crashed by the
 // leader before it had written anything. Its later starts end before etcd's, so etcd's log no longer shows that.
 func checkEmptyDatastore(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum, c *nodeCase, lines []string) {
-	at := slices.IndexFunc(lines, func(line string) bool { return strings.Contains(line, noBootstrapData) })
+	at := slices.IndexFunc(lines, logrules.NoBootstrapData.In)
 	if full, _ := servingNode(f); at >= 0 && quorum.Holds && !c.facts.Endpoint.Answers && !c.facts.Service.Running() {
 		causes.addFact(c, "raft-lost-log", "emptied", etcdops.Likely, "log", full.Node, lines[at])
 	}

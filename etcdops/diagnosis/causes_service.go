@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
@@ -224,8 +225,7 @@ func (c *nodeCase) wasRebooted() bool {
 
 func saidFarewell(r *run) bool {
 	return slices.ContainsFunc(r.lines, func(l etcdlog.Line) bool {
-		return strings.Contains(l.Msg, "received signal; shutting down") ||
-			strings.Contains(l.Msg, "signal, shutting down") || strings.Contains(l.Msg, "closed etcd server")
+		return logrules.Farewell.In(l.Msg)
 	})
 }
 

@@ -56,7 +56,7 @@
     - {text: "failed to find database snapshot file"}
     - {msg: "failed to recover v3 backend from snapshot", error: "snapshot file doesn't exist"}
   unless:
-    - {text: [permission denied, no space left]}
+    - {text: $file-refused}
   defect: index-behind
   from: >-
     etcd issue 14382, changelog 3.5.5 (pull request 14429): the database of a quiet member is whole, and only the index in

@@ -25,15 +25,16 @@
   compare: certificate-copied
   healthy: true
   blames: remote
-  match: &wrong-names
-    - {text: ["certificate is valid for…", "does not match any of dnsnames", "doesn't contain any ip sans"]}
+  match:
+    - {text: $wrong-name}
   from: etcd client/pkg/transport/listener_tls.go checkCertSAN, Go crypto/x509 HostnameError; update-kube-cert issue 7
 - id: cert-bad/lacks-address
   confidence: certain
   variant: names
   compare: certificate-lacks-address
   blames: remote
-  match: *wrong-names
+  match:
+    - {text: $wrong-name}
   from: etcd client/pkg/transport/listener_tls.go checkCertSAN, Go crypto/x509 HostnameError; etcd issue 10929
 - id: bad-config/moved
   confidence: likely

@@ -7,7 +7,7 @@
   match:
     - {text: ["invalid database", "failed to get all reachable pages", "panic: page ", "not a leaf page type", "invalid freelist page", "invalid page type", "meta0: invalid database", "both meta pages are invalid", "unexpected page type", "page already freed"]}
   unless:
-    - {text: [permission denied, no space left, "skip-hash-check", "snapshot restore", "snapshot status"]}
+    - {text: [$file-refused, "skip-hash-check", "snapshot restore", "snapshot status"]}
     - {msg: "invalid database", is: of-tool}
   from: bbolt; etcd issues 5857, 8381, 15834, 16596
 - id: db-corrupt/freepages
@@ -20,7 +20,7 @@
     - {text: ["status=2", "exit code 2", "exit code: 2", "exited (2)", "exited with code 2", "goroutine "]}
   unless:
     - {msg: ["sigquit", "fatal error: ", "unexpected fault address"]}
-    - {text: [permission denied, no space left]}
+    - {text: $file-refused}
   from: bbolt db.go freepages. The goroutine that ends a Go program there does nothing but report pages that are wrong; canonical/microk8s issue 976
 - id: db-corrupt/revisions
   confidence: likely
@@ -30,7 +30,7 @@
     - {msg: ["range failed to find revision pair", "store.keyindex: put with unexpected smaller revision", "'put' with an unexpected smaller revision", "cannot unmarshal event", "failed to unmarshal mvccpb.keyvalue", "kvstore restore"], is: deadly}
     - {msg: "failed to recover v3 backend from snapshot", is: [deadly, gives-reason]}
   unless:
-    - {text: ["snapshot file doesn't exist", "failed to find…", permission denied, no space left, "structure needs cleaning", "input/output error", "stale file handle", "failed to allocate space", "read-only file system", "not a directory", "no such device", "no locks available", "operation not supported", "cannot allocate memory", "bad file descriptor"]}
+    - {text: ["snapshot file doesn't exist", "failed to find…", $file-refused, $file-system-error]}
   from: etcd server/storage/mvcc; etcd issue 14211
 - id: db-corrupt/crash
   confidence: possible
@@ -51,7 +51,7 @@
     - {msg: "failed to recover v3 backend from snapshot", is: deadly}
   unless:
     - {msg: "failed to recover v3 backend from snapshot", is: gives-reason}
-    - {text: [permission denied, no space left, "input/output error", "read-only file system"]}
+    - {text: [$file-refused, "input/output error", "read-only file system"]}
   from: etcd server/storage/backend.go RecoverSnapshotBackend, which can fail only if the database is behind raft's snapshot
 - id: wal-corrupt/words
   confidence: certain
@@ -62,7 +62,7 @@
     - {msg: ["failed to open wal", "open wal error"], is: deadly}
   unless:
     - {text: "wal: max entry size limit exceeded"}
-    - {text: [permission denied, no space left, too many open files, "file already locked", "structure needs cleaning", "input/output error", "stale file handle", "failed to allocate space", "read-only file system", "not a directory", "no such device", "no locks available", "operation not supported", "cannot allocate memory", "bad file descriptor"]}
+    - {text: [$file-refused, too many open files, "file already locked", $file-system-error]}
     - {text: "walpb: crc mismatch", is: of-etcdmain}
   from: etcd server/storage/wal; etcd issues 14252, 19601
 - id: wal-corrupt/torn
@@ -90,7 +90,7 @@
   match:
     - {text: ["snapshot file doesn't exist", "failed to find database snapshot file", "snap: no available snapshot", "failed to find [snapshot-"]}
   unless:
-    - {text: [permission denied, no space left, "etcd-tmp"]}
+    - {text: [$file-refused, "etcd-tmp"]}
   from: etcd server/etcdserver/api/snap; etcd issues 11949, 12492
 - id: snap-missing/in-a-reset
   confidence: certain

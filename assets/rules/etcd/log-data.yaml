@@ -57,7 +57,7 @@
   match:
     - {text: "of the backend is missing"}
   unless:
-    - {text: [permission denied, no space left]}
+    - {text: $file-refused}
   from: etcd server/etcdserver/bootstrap.go databaseFileMissing
 - id: db-corrupt/content
   confidence: likely
@@ -76,7 +76,7 @@
     - {text: "database snapshot file path error: snap: snapshot file doesn't exist"}
     - {msg: "snap: snapshot file doesn't exist"}
   unless:
-    - {text: [permission denied, no space left]}
+    - {text: $file-refused}
   from: etcd server/etcdserver/api/snap/db.go ErrNoDBSnapshot; etcd issue 11949, 12237; measured
 - id: snap-missing/behind
   confidence: certain
@@ -109,7 +109,7 @@
     - {text: ["wal: file not found", "wal: file not found which matches the snapshot index", "do not increase continuously", "wal: conflicting metadata found", "wal: slice bounds out of range", "wal: snapshot mismatch", "wal: snapshot not found"]}
     - {text: "[wal] max entry size limit exceeded when reading", level: [panic, fatal]}
   unless:
-    - {text: [permission denied, no space left]}
+    - {text: $file-refused}
   from: etcd server/storage/wal/wal.go; etcd issue 14252, 19601
 - id: wal-corrupt/record
   confidence: likely
@@ -133,7 +133,7 @@
     - {msg: ["failed to open wal", "failed to read wal, cannot be repaired"], level: [panic, fatal]}
   unless:
     - {text: "wal: max entry size limit exceeded"}
-    - {text: [permission denied, no space left, too many open files, "structure needs cleaning", "input/output error", "stale file handle", "failed to allocate space", "read-only file system", "not a directory", "no such device", "no locks available", "operation not supported", "cannot allocate memory", "bad file descriptor"]}
+    - {text: [$file-refused, too many open files, $file-system-error]}
   from: etcd server/etcdserver/storage.go
 
 # -- the log that raft remembers -------------------------------------------------

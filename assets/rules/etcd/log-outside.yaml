@@ -227,11 +227,6 @@
   from: etcd server/etcdserver/server.go strict-reconfig-check
 
 # -- restores -------------------------------------------------------------------------
-- id: snapshot-file-bad/says
-  confidence: certain
-  match:
-    - {text: ["snapshot missing hash but --skip-hash-check=false", "expected sha256"]}
-  from: etcd etcdutl/snapshot/v3_snapshot.go; rke issue 1501
 - id: data-dir-exists/says
   confidence: certain
   match:

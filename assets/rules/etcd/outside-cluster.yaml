@@ -6,8 +6,8 @@
   pasted: true
   in: [log, peers]
   match:
-    - {text: ["i/o timeout", "connection timed out", "no route to host", "network is unreachable", "host is down"], msg: ["prober detected unhealthy status", "health check for peer", "failed to reach the peerurl", "failed to reach the peer url", "cannot get the version of member", "failed to dial", "failed to get version", "lost the tcp streaming connection with peer", "dial tcp", "failed to get cluster response", "peer became inactive", "read tcp"]}
-    - {error: ["i/o timeout", "no route to host", "network is unreachable", "connection timed out"], msg: ["prober detected unhealthy status", "health check for peer", "failed to reach the peerurl", "failed to reach the peer url", "failed to get version", "lost tcp streaming connection with remote peer", "failed to get cluster response", "failed to dial", "peer deactivated", "peer deactivated again"]}
+    - {text: ["i/o timeout", "connection timed out", "no route to host", "network is unreachable", "host is down"], msg: [$peer-request, "peer became inactive", "read tcp"]}
+    - {error: ["i/o timeout", "no route to host", "network is unreachable", "connection timed out"], msg: [$peer-record, "health check for peer", "failed to dial"]}
     - {text: ["cannot fetch cluster info from peer urls", "failed to get cluster response"], is: timed-out}
   unless:
     - {text: "lookup "}
@@ -27,8 +27,8 @@
   passes: true
   in: [log, peers]
   match:
-    - {text: ["connection refused", "actively refused"], msg: ["prober detected unhealthy status", "health check for peer", "failed to reach the peerurl", "failed to reach the peer url", "cannot get the version of member", "failed to dial", "failed to get version", "lost the tcp streaming connection with peer", "dial tcp", "failed to get cluster response"]}
-    - {error: ["connection refused", "actively refused"], msg: ["prober detected unhealthy status", "failed to reach the peerurl", "failed to reach the peer url", "failed to get version", "lost tcp streaming connection with remote peer", "failed to get cluster response", "peer deactivated", "peer deactivated again"]}
+    - {text: ["connection refused", "actively refused"], msg: $peer-request}
+    - {error: ["connection refused", "actively refused"], msg: $peer-record}
   from: etcd server/etcdserver/api/rafthttp/probing_status.go. A host that refuses is reached
 - id: network-partition/signs
   confidence: possible
@@ -38,8 +38,8 @@
   passes: true
   in: [log, peers]
   match:
-    - {text: ["connection reset by peer"], msg: ["prober detected unhealthy status", "health check for peer", "failed to reach the peerurl", "failed to reach the peer url", "cannot get the version of member", "failed to dial", "failed to get version", "lost the tcp streaming connection with peer", "dial tcp", "failed to get cluster response"]}
-    - {error: ["connection reset by peer"], msg: ["prober detected unhealthy status", "failed to reach the peerurl", "failed to reach the peer url", "failed to get version", "lost tcp streaming connection with remote peer", "failed to get cluster response", "peer deactivated", "peer deactivated again"]}
+    - {text: ["connection reset by peer"], msg: $peer-request}
+    - {error: ["connection reset by peer"], msg: $peer-record}
     - {is: not-farewell, msg: ["failed to dial ", "failed to read "], text: ["on stream msgapp", "on stream message"]}
     - {is: not-farewell, text: ["lost the tcp streaming connection with peer", "lost tcp streaming connection with remote peer", "dropped raft message since sending buffer is full", "dropped raft message since receiving buffer is full", "overloaded network", "slow network", "sending buffer is full"]}
   unless:
@@ -199,7 +199,7 @@
   confidence: likely
   pasted: true
   match:
-    - {text: ["unknown flag", "flag provided but not defined", "unknown shorthand flag", "has duplicate url", "keyfile and certfile are not presented", "error verifying flags", "error unmarshaling…", "yaml: unmarshal errors", "yaml: line", "error setting up initial cluster", "unsupported platform without etcd_unsupported_arch", "on unsupported platform", "multiple discovery or bootstrap flags are set", "should be at least as 5 times as", "is too long, and should be set less than", "status=203/exec", "status=200/chdir", "failed at step exec spawning", "exec format error", "executable file not found in", "failed to load environment files: no such file or directory", "bad unit file setting", "has a bad setting", "unknown lvalue", "discovery token ignored", "missing port in address", "unexpected protocol", "first path segment in url cannot contain colon", "config file at", "not a directory", "duplicate node name found", "encrypted with different token", "critical configuration value mismatch", "critical configuration value mismatch between servers", "cluster-reset was successfully performed, please remove…", "token ca hash does not match the cluster ca certificate hash", "failed to normalize token", "conflicting environment variable is shadowed by corresponding command-line flag"]}
+    - {text: [$unknown-flag, "unknown shorthand flag", "has duplicate url", "keyfile and certfile are not presented", "error verifying flags", "error unmarshaling…", "yaml: unmarshal errors", "yaml: line", "error setting up initial cluster", "unsupported platform without etcd_unsupported_arch", "on unsupported platform", "multiple discovery or bootstrap flags are set", "should be at least as 5 times as", "is too long, and should be set less than", "status=203/exec", "status=200/chdir", "failed at step exec spawning", "exec format error", "executable file not found in", "failed to load environment files: no such file or directory", "bad unit file setting", "has a bad setting", "unknown lvalue", "discovery token ignored", "missing port in address", "unexpected protocol", "first path segment in url cannot contain colon", "config file at", "not a directory", "duplicate node name found", "encrypted with different token", "critical configuration value mismatch", "critical configuration value mismatch between servers", "cluster-reset was successfully performed, please remove…", "token ca hash does not match the cluster ca certificate hash", "failed to normalize token", "conflicting environment variable is shadowed by corresponding command-line flag"]}
     - {text: "invalid value…", msg: ["flag", "etcd_", "configuration"]}
     - {text: ["must be specified…", "must be provided…", "is required when…", "cannot be empty…", "url scheme must be http"], level: [error, fatal, panic]}
   unless:

@@ -120,7 +120,7 @@
   symptom: true
   pasted: true
   match:
-    - {text: ["failed liveness probe", "liveness probe failed", "failed startup probe", "startup probe failed"]}
+    - {text: $probe-failed}
     - {msg: "liveness probe for", text: [etcd]}
     - {text: ["killing container…", "stopping container etcd", "container etcd definition changed"], msg: [etcd]}
     - {text: ["exit code: 143", "exited (143)", "exited with code 143", "exitcode:143"]}

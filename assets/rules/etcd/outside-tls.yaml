@@ -21,7 +21,7 @@
   confidence: certain
   blames: remote
   match:
-    - {text: ["does not match any of dnsnames", "does not match any of ip…", "doesn't contain any ip sans", "certificate is valid for…", "certificate relies on legacy common name field", "certificate is not valid for any names", "client certificate authentication failed", "cn is not allowed", "does not match any of…"]}
+    - {text: [$wrong-name, "does not match any of ip…", "certificate relies on legacy common name field", "certificate is not valid for any names", "client certificate authentication failed", "cn is not allowed", "does not match any of…"]}
   from: etcd client/pkg/transport/listener_tls.go, Go crypto/x509; etcd issue 15949
 - id: cert-bad/words
   confidence: likely

@@ -122,9 +122,9 @@
 - id: unknown-flag/kubelet
   confidence: certain
   match:
-    - {program: kubelet, line: ["unknown flag:", unrecognized feature gate]}
+    - {program: kubelet, line: [$unknown-flag, unrecognized feature gate]}
     - {line: failed to parse kubelet flag}
-  values: ['unknown flag: --(?P<flag>[\w-]+)', 'feature gate: (?P<flag>\w+)']
+  values: ['feature gate: (?P<flag>\w+)']
   overrules: *misread-kubelet
   commands:
     kubeadm: ["grep -rsn -e {flag} /var/lib/kubelet/kubeadm-flags.env /var/lib/kubelet/config.yaml /etc/default/kubelet /etc/sysconfig/kubelet /etc/systemd/system/kubelet.service.d"]

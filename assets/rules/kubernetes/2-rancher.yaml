@@ -6,7 +6,7 @@
   match: &not-a-member
     - {line: a member of the etcd cluster. Found}
   over: &datastore-ok
-    - {line: [data store connection OK, Connection to etcd is ready, is up and running]}
+    - {line: $datastore-ok}
   needs: [old, only]
   overrules: &misread-address [listen-addr-absent, network-partition, cert-bad]
   commands:

@@ -106,16 +106,16 @@
 - id: unknown-flag
   confidence: certain
   match:
-    - {program: [kube-apiserver, kube-controller-manager, kube-scheduler, kubernetes, k3s, rke2], line: ["unknown flag:", unrecognized feature gate]}
+    - {program: [kube-apiserver, kube-controller-manager, kube-scheduler, kubernetes, k3s, rke2], line: [$unknown-flag, unrecognized feature gate]}
     - {program: unknown, line: "Error: unknown flag: --"}
   unless:
     - {program: [shell, unknown], line: [etcdctl, etcdutl]}
-  values: ['unknown flag: --(?P<flag>[\w-]+)', 'feature gate: (?P<flag>\w+)']
+  values: ['feature gate: (?P<flag>\w+)']
   overrules: &misread-flags [bad-config]
   commands:
     kubeadm: ["grep -n -e {flag} /etc/kubernetes/manifests/*"]
     rancher: ["grep -rsn -e {flag} /etc/rancher/{program} /etc/systemd/system/{unit}.service"]
-  from: spf13/pflag; etcd itself says "flag provided but not defined"
+  from: spf13/pflag, k8s.io/component-base featuregate
 - id: apiserver-down/credentials
   confidence: certain
   match:

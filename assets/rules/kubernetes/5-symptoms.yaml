@@ -5,7 +5,7 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - line: [failed liveness probe, failed startup probe, liveness probe failed, startup probe failed, liveness probe for, Probe failed]
+    - line: [$probe-failed, liveness probe for, Probe failed]
       and: [[container etcd, kube-system/etcd-, ":2381", ":2379", '"etcd"']]
   commands:
     any: ["{etcd_log} 2>&1 | novatui explain"]
@@ -83,7 +83,7 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - {line: [CrashLoopBackOff, Back-off restarting failed container], and: [[container=etcd, container etcd, kube-system/etcd-]]}
+    - {line: $crash-loop, and: [[container=etcd, container etcd, kube-system/etcd-]]}
     - {program: [kubectl, crictl, unknown], line: etcd-, and: [[CrashLoopBackOff, Exited]], not: [".service", code=exited]}
     - {program: [crictl, unknown], line: etcd, and: [[ago], [Exited, "Restarting ("]], not: [".service", code=exited, "Exited (0)"]}
   commands: &read-etcd-log
@@ -109,7 +109,7 @@
     - {line: [error creating storage factory, Unable to create storage backend, "[-]etcd failed"]}
   over: &etcd-answers
     - {program: etcd, line: ready to serve client requests}
-    - {line: [data store connection OK, Connection to etcd is ready, is up and running, Serving securely on]}
+    - {line: [$datastore-ok, Serving securely on]}
   commands: *read-etcd-log
   from: kubernetes issues 89368, 96263
 - id: etcd-down/unreachable
@@ -229,7 +229,7 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - line: [CrashLoopBackOff, Back-off restarting failed container, Exited]
+    - line: [$crash-loop, Exited]
       and: [[kube-apiserver]]
       not: [".service", code=exited, process exited]
   commands:
@@ -256,7 +256,7 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - {line: [liveness probe failed, startup probe failed, failed liveness probe, failed startup probe]}
+    - {line: $probe-failed}
   with:
     - {program: [shell, kubelet, kubectl, unknown], line: kube-apiserver}
   on: control-plane
@@ -268,7 +268,7 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - {line: [CrashLoopBackOff, Back-off restarting failed container], and: [[kube-controller-manager]]}
+    - {line: $crash-loop, and: [[kube-controller-manager]]}
   commands:
     any: ['{crictl} logs --tail 30 "$({crictl} ps -a -q --name kube-controller-manager | head -n 1)" 2>&1 | novatui explain']
   from: kubernetes pkg/kubelet/kuberuntime
@@ -277,7 +277,7 @@
   symptom: true
   remedy: unsafe-to-act
   match:
-    - {line: [CrashLoopBackOff, Back-off restarting failed container], and: [[kube-scheduler]]}
+    - {line: $crash-loop, and: [[kube-scheduler]]}
   commands:
     any: ['{crictl} logs --tail 30 "$({crictl} ps -a -q --name kube-scheduler | head -n 1)" 2>&1 | novatui explain']
   from: kubernetes pkg/kubelet/kuberuntime

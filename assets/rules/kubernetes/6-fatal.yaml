@@ -40,8 +40,7 @@
   confidence: likely
   fallback: true
   match:
-    - {line: ["unknown flag:", flag provided but not defined], is: fatal}
-  values: ['(?:unknown flag|not defined): -+(?P<flag>[\w-]+)']
+    - {line: $unknown-flag, is: fatal}
   from: spf13/pflag, Go flag
 - id: bad-config/fatal
   confidence: likely

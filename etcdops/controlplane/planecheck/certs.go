@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
@@ -173,7 +174,7 @@ func (n certCheck) checkKubeletCert() {
 		report = n.reportSupervisor
 	}
 	f := report(etcdops.LayerCertificates, "kubelet-cert-expired", "kubelet-cert").CiteWords("certs", describeExpiry(c)).
-		CiteLog("kubelet", grep(n.Details.KubeletLog, "expired", "bootstrap kubeconfig"))
+		CiteLog("kubelet", findSign(n.Details.KubeletLog, logrules.KubeletCertInvalid))
 	if steps := n.explainNoSigner(kubelet); !steps.Zero() {
 		f.Do = append(f.Do, steps)
 		return

@@ -204,11 +204,14 @@ func (n *node) report(layer etcdops.Layer, id, words string, args ...any) *etcdo
 	return &n.causes[len(n.causes)-1]
 }
 
-// grep returns the lines of a log that contain any of the texts.
-func grep(log []controlplane.LogLine, texts ...string) []controlplane.LogLine {
-	return slices.DeleteFunc(slices.Clone(log), func(l controlplane.LogLine) bool {
-		return !slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(l.Text, text) })
-	})
+// grep returns the lines of a log that name something, such as a pod or a file.
+func grep(log []controlplane.LogLine, name string) []controlplane.LogLine {
+	return slices.DeleteFunc(slices.Clone(log), func(l controlplane.LogLine) bool { return !strings.Contains(l.Text, name) })
+}
+
+// findSign returns the lines of a log that show a sign.
+func findSign(log []controlplane.LogLine, sign logrules.Sign) []controlplane.LogLine {
+	return slices.DeleteFunc(slices.Clone(log), func(l controlplane.LogLine) bool { return !sign.In(l.Text) })
 }
 
 // recognize returns the lines of a program's log that match a rule of assets/rules/kubernetes.

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 )
 
 func (n *node) etcdJustStarted() bool {
@@ -31,7 +32,7 @@ func (n componentCheck) checkController(name string) {
 	}
 	n.layers[layer] = n.claimByLease(name, process.Running)
 	attempt, _ := n.Attempt(name)
-	rejected := grep(attempt.Log, "Unauthorized", "x509: ", "no such host")
+	rejected := findSign(attempt.Log, logrules.APIRejects)
 	api, _ := n.Component(controlplane.APIServer)
 	canWrite := n.serves() && n.cluster.etcdServes() && !n.cluster.etcdRejectsWrites()
 	lacksLeader := canWrite && n.cluster.facts.LacksLeader(n.Node, name)

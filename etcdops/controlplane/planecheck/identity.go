@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/internal/sideeffect"
 )
 
@@ -20,7 +21,7 @@ const kubeadmFlags = "/var/lib/kubelet/kubeadm-flags.env"
 // has run since before the host was renamed is not refused yet.
 func (n kubeletCheck) checkNodeName() {
 	certified, renamed := n.FindCertifiedName()
-	refused := grep(grep(n.Details.KubeletLog, "forbidden"), certified)
+	refused := grep(findSign(n.Details.KubeletLog, logrules.Forbidden), certified)
 	if !renamed || len(refused) == 0 || n.isPeersNode(certified) { // That certificate is blamed itself.
 		return
 	}

@@ -2,7 +2,6 @@ package planecheck
 
 import (
 	"path"
-	"regexp"
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -10,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/action"
 	"github.com/novatui/novatui/etcdops/controlplane/invariant"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 )
 
@@ -51,13 +51,11 @@ func (n *node) etcdMustStayDown() bool {
 	return member.LogGone || slices.Contains(n.cluster.keepDown, n.Name) || v.State == etcdops.ClusterSplit || v.State == etcdops.ClusterReplaced
 }
 
-var unknownFlag = regexp.MustCompile(`(?:unknown flag: -|flag provided but not defined: )-([\w.-]+)`)
-
 // findUnknownFlag returns the flag that a program rejected, with the line that says so.
 func findUnknownFlag(log []controlplane.LogLine) (flag, line string) {
 	for _, l := range slices.Backward(log) {
-		if found := unknownFlag.FindStringSubmatch(l.Text); found != nil {
-			return found[1], l.Text
+		if name := logrules.UnknownFlag.Value("flag", l.Text); name != "" {
+			return name, l.Text
 		}
 	}
 	return "", ""
@@ -110,13 +108,13 @@ func (n kubeletCheck) hasKubeletFault() bool {
 // kubeletFailedOnStop reports whether the unit is failed only because the kubelet did not exit cleanly when it was
 // stopped. systemd restarts one that crashes, and the kubelet logs why it gives up.
 func (n kubeletCheck) kubeletFailedOnStop() bool {
-	return n.Kubelet.Active == "failed" && n.Kubelet.Restarts == 0 && len(grep(n.Details.KubeletLog, "command failed", "panic: ")) == 0
+	return n.Kubelet.Active == "failed" && n.Kubelet.Restarts == 0 && len(findSign(n.Details.KubeletLog, logrules.KubeletGivesUp)) == 0
 }
 
 // checkSandboxes reports a static pod that does not run because its sandbox cannot be created.
 func (n kubeletCheck) checkSandboxes() {
 	for _, c := range n.Components {
-		failed := grep(grep(n.Details.KubeletLog, "CreatePodSandbox for pod failed"), `pod="kube-system/`+c.Name+"-")
+		failed := grep(findSign(n.Details.KubeletLog, logrules.SandboxFailed), `pod="kube-system/`+c.Name+"-")
 		if len(n.causes) == 0 && !c.Running && len(failed) > 0 {
 			n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "no-sandbox").CiteLog("kubelet", failed)
 		}

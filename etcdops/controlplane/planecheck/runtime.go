@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/action"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 )
 
@@ -46,13 +47,10 @@ func (n runtimeCheck) checkRuntime() {
 	}
 }
 
-// corruptDatabase has bbolt's errors for a file whose first pages, or whose tree, are damaged.
-var corruptDatabase = []string{"invalid database", "checksum error", "version mismatch", "invalid freelist page", "failed to get all reachable pages", "invalid page type"}
-
 // checkRuntimeState reports a containerd that cannot open one of its databases. Its images go with its state, so those
 // of the control plane are copied back.
 func (n runtimeCheck) checkRuntimeState() bool {
-	corrupt := grep(n.Details.RuntimeLog, corruptDatabase...)
+	corrupt := findSign(n.Details.RuntimeLog, logrules.BoltCorrupt)
 	if len(corrupt) == 0 || n.Runtime.Name != containerdUnit || n.Runtime.Stopped() {
 		return false
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -23,7 +24,7 @@ func (n manifestCheck) checkImage(name string, m controlplane.Manifest) {
 	if differs {
 		f.CiteWords("peers", d.Describe())
 	}
-	failed := grep(grep(n.Details.KubeletLog, m.Image), "ErrImage", "ImagePull", "InvalidImageName", "PullImage")
+	failed := findSign(grep(n.Details.KubeletLog, m.Image), logrules.ImageNotPulled)
 	if f.CiteLog("kubelet", failed); len(failed) == 0 { // The pull may still succeed, as on the first node of an upgrade.
 		f.CiteWords("runtime", msg.M("evidence.no-image", "image", m.Image)).Confidence = etcdops.Likely
 	}
@@ -45,12 +46,6 @@ func (n manifestCheck) checkImage(name string, m controlplane.Manifest) {
 	}
 }
 
-// dependencyErrors are those of a component that exits because etcd or the API server is away.
-var dependencyErrors = []string{
-	"error creating storage factory", "Error creating leases", "leaderelection lost", "Leaderelection lost", "context deadline exceeded",
-	"connection refused", "failed to wait for apiserver being healthy", "etcdserver: ",
-}
-
 // reportComponent reports a static pod that fails although the layers below it work. Unless its last error names a
 // setting, or it only waits for a retry, that is a symptom.
 func (n componentCheck) reportComponent(name string) *etcdops.Cause {
@@ -60,7 +55,7 @@ func (n componentCheck) reportComponent(name string) *etcdops.Cause {
 	args := []any{"name", name, "path", m.Path}
 	process, _ := n.Component(name)
 	attempt, created := n.Attempt(name)
-	blocked := grep(grep(n.Details.KubeletLog, name), "ImagePull", "ErrImage", "CreatePodSandbox", "RunContainerError", "CreateContainer", "MountVolume")
+	blocked := findSign(grep(n.Details.KubeletLog, name), logrules.ContainerBlocked)
 	var f *etcdops.Cause
 	switch {
 	case !process.Running && len(blocked) > 0:
@@ -86,7 +81,7 @@ func (n componentCheck) reportExit(m controlplane.Manifest, a controlplane.Attem
 	status := msg.M("evidence.exited", "code", a.ExitCode, "restarts", a.Restarts)
 	last := a.Log[max(0, len(a.Log)-1):]
 	wasKilled := a.ExitCode == 0 || a.ExitCode > 128 && a.ExitCode != fatalExit
-	lackedDependency := len(grep(last, dependencyErrors...)) > 0
+	lackedDependency := len(findSign(last, logrules.DependencyAway)) > 0
 	flag, named := findNamedFlag(m, last)
 	var f *etcdops.Cause
 	switch {

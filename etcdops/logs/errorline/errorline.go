@@ -93,7 +93,7 @@ func Read(l logsource.Line, text string) (Failure, bool) {
 	}
 	said := cutError(message)
 	kind := findKind(said)
-	f := Failure{Level: level, Kind: kind.Rule, Object: kind.Values["object"], Program: findProgram(l, text, tag), Clause: cutRoot(said)}
+	f := Failure{Level: level, Kind: kind, Object: kind.Value("object", said), Program: findProgram(l, text, tag), Clause: cutRoot(said)}
 	f.Subject = findSubject(said, message, strings.HasPrefix(f.Program, "etcd"))
 	if f.Clause == "" || f.Kind.ID == Other && !f.isComplaint(said) && !errKey.MatchString(message) {
 		return Failure{}, false
@@ -101,9 +101,9 @@ func Read(l logsource.Line, text string) (Failure, bool) {
 	return f.complete(l, said)
 }
 
-func findKind(said string) logrules.Finding {
-	kind, _ := logrules.For(logrules.Errors).First(logrules.NewText(logsource.Unknown, said)) // The last rule matches all.
-	return kind
+// findKind never returns nil, because the last rule matches every text.
+func findKind(said string) *logrules.Rule {
+	return logrules.For(logrules.Errors).First(logrules.NewText(logsource.Unknown, said))
 }
 
 // isComplaint reports whether a line of no known kind says that something is wrong. etcd's own level is enough for that.

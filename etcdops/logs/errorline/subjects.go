@@ -18,17 +18,16 @@ func findSubject(said, message string, byEtcd bool) *logrules.Rule {
 		by = logsource.Etcd
 	}
 	// An installer's checks of an external etcd all fail alike when it is not reached.
-	if f, ok := subjects.Rule("external").Apply(logrules.NewText(by, said)); ok {
-		return f.Rule
+	if external := subjects.Rule("external"); external.Matches(logrules.NewText(by, said)) {
+		return external
 	}
 	for _, clause := range slices.Backward(strings.Split(said, ": ")) {
-		if f, ok := subjects.First(logrules.NewText(by, clause)); ok {
-			return f.Rule
+		if s := subjects.First(logrules.NewText(by, clause)); s != nil {
+			return s
 		}
 	}
 	if m := loggingPackage.FindStringSubmatch(message); m != nil && by == logsource.Etcd {
-		f, _ := subjects.First(&logrules.Line{Package: m[1] + m[2]})
-		return f.Rule
+		return subjects.First(&logrules.Line{Package: m[1] + m[2]})
 	}
 	return nil
 }

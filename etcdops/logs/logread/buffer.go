@@ -56,10 +56,7 @@ type vocabulary struct {
 }
 
 var loadVocabulary = sync.OnceValue(func() *vocabulary {
-	var phrases []string
-	for _, s := range successes {
-		phrases = append(phrases, s.phrases...)
-	}
+	phrases := logrules.For(logrules.Successes).Phrases()
 	ofEtcd, others := logrules.For(logrules.Etcd), logrules.For(logrules.Kubernetes)
 	v := &vocabulary{
 		etcd: logrules.NewScanner(slices.Concat(landmarks, phrases, ofEtcd.Keywords(logsource.Etcd), others.Keywords(logsource.Etcd))),

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 	"github.com/novatui/novatui/internal/text/substring"
 )
@@ -22,8 +23,7 @@ func (s *Source) endBySuccess() {
 		for _, of := range e.about {
 			success := next[of]
 			if success != nil && e.precedes(success) && (e.End == nil || success.Place < e.End.Place) {
-				how, _ := success.findSuccess()
-				e.End, e.HasFaded = success, how.isIndirect
+				e.End, e.HasFaded = success, success.proof == logrules.Indirect
 			}
 		}
 		for _, of := range e.succeeds {
@@ -59,9 +59,8 @@ func (s *Source) endStragglers() {
 			continue
 		}
 		success := last[e.about[0]]
-		how, _ := success.findSuccess()
 		gap, ok := success.Until(e)
-		if ok && gap < settlesWithin && (how.isFinal || substring.ContainsAny(e.lower, "prober detected", "health check for peer", "closed tcp streaming", "closed an existing")) {
+		if ok && gap < settlesWithin && (success.proof == logrules.Final || substring.ContainsAny(e.lower, "prober detected", "health check for peer", "closed tcp streaming", "closed an existing")) {
 			e.End = success
 		} else if !e.IsRemark() {
 			delete(last, e.about[0]) // It is a new fault.

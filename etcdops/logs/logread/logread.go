@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 )
 
@@ -73,6 +74,7 @@ type Entry struct {
 	command  int    // how many shell commands precede it
 	about    []subject
 	succeeds []subject
+	proof    logrules.Proof // of a success
 }
 
 // IsOver reports whether the line tells of the past.

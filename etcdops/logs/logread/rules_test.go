@@ -1,8 +1,10 @@
 package logread
 
 import (
+	"slices"
 	"testing"
 
+	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 )
 
@@ -16,5 +18,17 @@ func TestRecognize(t *testing.T) {
 	}
 	if found := Recognize(logsource.Etcd, lines); len(found) > 0 {
 		t.Errorf("of etcd: %+v", found)
+	}
+}
+
+func TestRulesNameKnownSubjects(t *testing.T) {
+	for _, r := range slices.Concat(logrules.For(logrules.Successes).List, logrules.For(logrules.Topics).List) {
+		isUnknown := func(name string) bool {
+			_, isNamed := namedSubjects[name]
+			return !isNamed && !slices.Contains(logsource.All, logsource.Speaker(name))
+		}
+		if len(r.About) == 0 || slices.ContainsFunc(r.About, isUnknown) {
+			t.Errorf("%s is about %q", r.ID, r.About)
+		}
 	}
 }

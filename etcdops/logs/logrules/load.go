@@ -19,10 +19,11 @@ import (
 type loader struct {
 	scope Scope
 	known *Catalog
+	signs []*Rule
 	rules []*Rule
 }
 
-func readSet(fsys fs.FS, scope Scope, known *Catalog) (*Set, error) {
+func readSet(fsys fs.FS, scope Scope, known *Catalog, signs []*Rule) (*Set, error) {
 	files, err := fs.Glob(fsys, "rules/"+string(scope)+"/*.yaml")
 	if err != nil {
 		return nil, fmt.Errorf("listing the rules: %w", err)
@@ -30,7 +31,7 @@ func readSet(fsys fs.FS, scope Scope, known *Catalog) (*Set, error) {
 	if len(files) == 0 {
 		files = []string{"rules/" + string(scope) + ".yaml"}
 	}
-	ld := loader{scope: scope, known: known}
+	ld := loader{scope: scope, known: known, signs: signs}
 	for _, file := range files {
 		var rules []*Rule
 		if err := readYAML(fsys, file, &rules); err != nil {
@@ -107,6 +108,7 @@ func (r *Rule) checkNames() error {
 		checkAmong("blames", []string{"", "remote"}, r.Blames),
 		checkAmong("remedy", append([]Remedy{""}, Remedies...), r.Remedy),
 		checkAmong("place", []Place{AffectedNode, ControlPlane, HealthyNode, EachNode, Client}, r.On),
+		checkAmong("proof", []Proof{"", Final, Indirect, Answer}, r.Proof),
 		checkAmong("source", []etcdops.EvidenceSource{Log, Peers, Etcdctl, Unit}, r.In...),
 		checkAmong("condition", Conditions, slices.Concat(r.When, r.Not, r.Past)...),
 	)
@@ -135,6 +137,9 @@ func (r *Rule) checkReleases() error {
 
 // prepare checks a pattern, and spells out its programs.
 func (ld *loader) prepare(p placedPattern) error {
+	if err := ld.expandSigns(p); err != nil {
+		return err
+	}
 	for _, name := range p.Is {
 		if lineTests[name] == nil {
 			return fmt.Errorf("no test of lines is called %q", name)
@@ -149,7 +154,7 @@ func (ld *loader) prepare(p placedPattern) error {
 	switch {
 	case slices.Equal(p.Program, phrases{"any"}):
 		p.Program = listProgramsBut(logsource.Shell)
-	case len(p.Program) == 0 && ld.scope == Kubernetes:
+	case len(p.Program) == 0 && (ld.scope == Kubernetes || ld.scope == Topics):
 		p.Program = listProgramsBut(logsource.Shell, logsource.Etcd)
 	}
 	return checkAmong("program", listProgramsBut(), p.Program...)

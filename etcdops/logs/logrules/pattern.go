@@ -124,7 +124,7 @@ func (p *Pattern) matchesMessage(l *Line) bool {
 
 func (p *Pattern) matchesLine(l *Line) bool {
 	isIn := func(list phrases) bool {
-		return slices.ContainsFunc(list, func(s string) bool { return strings.Contains(l.lower(), s) })
+		return slices.ContainsFunc(list, func(s string) bool { return strings.Contains(l.lower(), strings.TrimSuffix(s, more)) })
 	}
 	return (len(p.Line) == 0 || isIn(p.Line)) && all(p.And, isIn) && !isIn(p.Not) &&
 		(len(p.Regexp) == 0 || slices.ContainsFunc(p.Regexp, func(e expression) bool { return e.matches(l.lower()) }))

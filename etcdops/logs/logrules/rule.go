@@ -34,6 +34,11 @@ type Rule struct {
 	// Commands are keyed by platform, "rancher" (K3s and RKE2) or "any". {name} is a value or a macro.
 	Commands map[string][]string `yaml:"commands"`
 
+	// About names what a success shows to work, or what a line of a topic is about.
+	About []string `yaml:"about"`
+	// Proof qualifies a success.
+	Proof Proof `yaml:"proof"`
+
 	values []*regexp.Regexp
 }
 
@@ -152,6 +157,19 @@ const (
 // Conditions are the conditions that the rules may set.
 var Conditions = []Condition{HasWAL, HasRoom, IsMember, IsFormer, Serves, Down}
 
+// Proof says how a success differs from a plain one.
+type Proof string
+
+// The proofs.
+const (
+	// Final says that the subject is gone, so that the success also ends the lines of the next moments.
+	Final Proof = "final"
+	// Indirect says that it shows a repair and not its result. The fault is over only as long as it is not repeated.
+	Indirect Proof = "indirect"
+	// Answer says that it is an error, which only a server that runs can have sent.
+	Answer Proof = "answer"
+)
+
 // Place is the kind of machine on which commands run.
 type Place string
 
@@ -192,7 +210,8 @@ func (r *Rule) Phrases() (list []string) {
 // harmless reports whether the rule's lines are no sign of a fault by themselves.
 func (r *Rule) harmless() bool { return r.Passes || r.Cause == "healthy" }
 
-func (r *Rule) matches(l *Line) bool {
+// Matches reports whether a pattern of Match holds for a single line.
+func (r *Rule) Matches(l *Line) bool {
 	for i := range r.Match {
 		if r.Match[i].matches(l) {
 			return true

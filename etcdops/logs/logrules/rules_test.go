@@ -91,7 +91,7 @@ func loadRules(scope Scope, causes, rules string) error {
 	fsys := fstest.MapFS{"rules/causes.yaml": {Data: []byte(causes)}, "rules/" + string(scope) + ".yaml": {Data: []byte(rules)}}
 	known, err := readCatalog(fsys)
 	if err == nil {
-		_, err = readSet(fsys, scope, known)
+		_, err = readSet(fsys, scope, known, For(Signs).List)
 	}
 	return err
 }
@@ -112,6 +112,9 @@ func TestBadRulesOfOtherScopesAreRefused(t *testing.T) {
 		{Kubernetes, sound + `match: [{line: m}], remedy: restore`, "replaces data"},
 		{Kubernetes, sound + `match: [{line: m}], on: x`, "place"},
 		{Kubernetes, sound + `match: [{line: m}], values: [(]`, "values"},
+		{Errors, `match: [{line: $nothing}]`, "no sign"},
+		{Errors, `match: [{line: $hint}]`, "one list of phrases"},
+		{Successes, `match: [{line: m}], proof: x`, "proof"},
 		{Errors, `match: [{regexp: [(]}]`, "missing closing"},
 		{Errors, `match: [{line: m}], unless: [{line: n}]`, "only one"},
 		{Errors, `match: [{line: m}], remedy: rejoin`, "replaces data"},

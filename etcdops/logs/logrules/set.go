@@ -22,6 +22,10 @@ const (
 	Errors Scope = "errors"
 	// Subjects is one clause of an error of no known kind. The first rule that matches chooses the next check.
 	Subjects Scope = "subjects"
+	// Successes is one line. The first rule that matches says what works again.
+	Successes Scope = "successes"
+	// Topics is one line. The first rule that matches says whose success ends it. Programs are as in Kubernetes.
+	Topics Scope = "topics"
 	// Signs is one line, of which code asks a single rule.
 	Signs Scope = "signs"
 )
@@ -30,9 +34,10 @@ const (
 func (s Scope) findsCauses() bool { return s == Etcd || s == Kubernetes }
 
 var builtIn = func() map[Scope]func() *Set {
-	sets := map[Scope]func() *Set{}
-	for _, scope := range []Scope{Etcd, Kubernetes, Errors, Subjects, Signs} {
-		sets[scope] = sync.OnceValue(func() *Set { return must(readSet(assets.Rules, scope, Known())) })
+	signs := sync.OnceValue(func() *Set { return must(readSet(assets.Rules, Signs, Known(), nil)) })
+	sets := map[Scope]func() *Set{Signs: signs}
+	for _, scope := range []Scope{Etcd, Kubernetes, Errors, Subjects, Successes, Topics} {
+		sets[scope] = sync.OnceValue(func() *Set { return must(readSet(assets.Rules, scope, Known(), signs().List)) })
 	}
 	return sets
 }()
@@ -101,23 +106,12 @@ func (s *Set) Rule(id string) *Rule {
 	return s.List[at]
 }
 
-// First returns the first rule that holds for a single line.
-func (s *Set) First(l *Line) (Finding, bool) {
-	for _, r := range s.List {
-		if f, ok := r.Apply(l); ok {
-			return f, true
-		}
+// First returns the first rule that matches a single line, or nil.
+func (s *Set) First(l *Line) *Rule {
+	if at := slices.IndexFunc(s.List, func(r *Rule) bool { return r.Matches(l) }); at >= 0 {
+		return s.List[at]
 	}
-	return Finding{}, false
-}
-
-// Apply returns what the rule's Match and Values find in a single line.
-func (r *Rule) Apply(l *Line) (Finding, bool) {
-	if !r.matches(l) {
-		return Finding{}, false
-	}
-	hits := []*Hit{{Line: l, Count: 1, messages: []string{l.By.Message}}}
-	return Finding{Rule: r, Hits: hits, Evidence: hits, Values: r.findValues(hits, nil)}, true
+	return nil
 }
 
 // Literals lists what a raw line must have one of, in lower case, to be evidence for any rule.

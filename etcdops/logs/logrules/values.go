@@ -9,6 +9,11 @@ import (
 	"github.com/novatui/novatui/internal/text/lazyregexp"
 )
 
+// Value returns one of the rule's values in a single text, or "".
+func (r *Rule) Value(name, text string) string {
+	return r.findValues([]*Hit{{messages: []string{text}}}, nil)[name]
+}
+
 // findValues returns the values in the lines of Match and With. Where both have one, that of Match counts.
 func (r *Rule) findValues(matched, company []*Hit) map[string]string {
 	found := map[string]string{}
