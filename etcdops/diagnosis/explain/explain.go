@@ -1,6 +1,6 @@
 // Package explain judges a member of etcd by texts alone, without a connection: a pasted log,
 // a peer's log, what etcdctl printed. What single lines mean is known to package logrules, as
-// it is for the diagnosis of a cluster, and to package kuberules for the programs around etcd.
+// it is for the diagnosis of a cluster.
 // Here is decided what the texts tell together, and
 // which remedy they allow. Where they do not carry a choice, none is made.
 //
