@@ -108,8 +108,11 @@ func unpack(ctx context.Context, path string) (content []byte, err error) {
 	return content, err
 }
 
+// fence begins a text that was copied from a chat. Decode refuses such a bundle, which is better than to read it as a log.
+var fence = regexp.MustCompile("^\\s*```.*\n")
+
 func isBundle(head []byte) bool {
-	head = textfile.CleanPasted(textfile.Decode(head))
+	head = fence.ReplaceAll([]byte(textfile.RemoveInvisible(string(textfile.Decode(head)))), nil)
 	return beginning.Match(head) || debugBeginning.Match(head)
 }
 
@@ -117,7 +120,9 @@ func isBundle(head []byte) bool {
 func Decode(content []byte) (b *Bundle, err error) {
 	content = textfile.Decode(content)
 	if !json.Valid(content) {
-		content = textfile.CleanPasted(content)
+		if content, err = textfile.Read(content); err != nil {
+			return nil, err
+		}
 	}
 	if debugBeginning.Match(content) {
 		b, err = decodeDebugLog(content)

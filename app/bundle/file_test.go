@@ -47,12 +47,15 @@ func TestFormsOfABundle(t *testing.T) {
 	wide, err := binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune("\ufeff"+plain+"\r\n")))
 	testkit.Must(t, err)
 	for name, content := range map[string]string{
-		"UTF-16": string(wide), "zip": zipFiles(t, "notes", plain), "pasted": "```json\n" + plain + "\n```\n",
+		"UTF-16": string(wide), "zip": zipFiles(t, "notes", plain),
 		"with a later field": strings.Replace(plain, `"facts"`, `"later":[1],"facts"`, 1),
 	} {
 		if b, err := readContent(t, content); err != nil || encode(t, b) != plain {
 			t.Errorf("%s: %v", name, err)
 		}
+	}
+	if _, err := readContent(t, "```json\n"+plain+"\n```\n"); err == nil || !strings.Contains(err.Error(), "Markdown") {
+		t.Errorf("in a code fence: %v", err)
 	}
 }
 

@@ -18,7 +18,6 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
-	"github.com/novatui/novatui/internal/text/wordwrap"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -121,8 +120,8 @@ func wrapLines(said, prefix, next string, width int) string {
 			lines = append(lines, fmt.Sprintf("%-*s%s", len(commandIndent), next+"  ", block.Text))
 			continue
 		}
-		words := strings.Fields(msg.Each(block.Text, func(words string) string { return words }, text.Glued))
-		for _, line := range wordwrap.Fill(words, width) {
+		words := msg.Each(block.Text, func(words string) string { return words }, text.Glued)
+		for _, line := range text.Fill(words, width) {
 			lines, prefix = append(lines, prefix+line), next
 		}
 	}

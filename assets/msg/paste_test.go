@@ -57,7 +57,7 @@ func TestSplitLosesNoWord(t *testing.T) {
 
 // withoutValues are the texts whose commands need a value that novatui cannot know.
 var withoutValues = map[string]string{
-	"explain.file.xz":             "the text has no argument for it",
+	"explain.file.cr":             "the text has no argument for it",
 	"explain.file.tar":            "the text has no argument for it",
 	"explain.file.journal":        "the text has no argument for it",
 	"explain.file.large":          "the text has no argument for it",

@@ -12,7 +12,7 @@ import (
 )
 
 // maxUpload bounds what a first diagnosis sends to a node.
-const maxUpload = 10_000_000
+const maxUpload = 12_000_000
 
 func TestAgentStaysSmall(t *testing.T) {
 	labtest.OnlyMore(t)

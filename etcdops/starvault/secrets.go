@@ -27,7 +27,7 @@ func (s Secret) Decode() ([]byte, bool) {
 
 // ParseShare returns a share in base64, so that two spellings of one share are equal.
 func ParseShare(text string) (Secret, bool) {
-	data, ok := Secret(strings.TrimSpace(string(textfile.CleanPasted([]byte(text))))).Decode()
+	data, ok := Secret(strings.TrimSpace(textfile.RemoveInvisible(text))).Decode()
 	return Secret(base64.StdEncoding.EncodeToString(data)), ok
 }
 
@@ -36,7 +36,11 @@ var labelledShare = regexp.MustCompile(`(?m)^\s*(?:Unseal )?Key \d+: *(\S+)`)
 // ParseShares returns the distinct shares of a file: one per line, or the text or JSON that `operator init` or
 // `operator rekey` prints. Its errors never quote the file.
 func ParseShares(data []byte) ([]Secret, error) {
-	text := string(textfile.CleanPasted(textfile.Decode(data)))
+	content, err := textfile.Read(data)
+	if err != nil {
+		return nil, err
+	}
+	text := string(content)
 	lines := strings.Split(text, "\n")
 	var document struct {
 		CLI []string `json:"unseal_keys_b64"`
@@ -71,7 +75,11 @@ func ParseShares(data []byte) ([]Secret, error) {
 
 // ParseToken returns the token that is the only word of a file or an answer. Its error never quotes the text.
 func ParseToken(data []byte) (Secret, error) {
-	token := strings.TrimSpace(string(textfile.CleanPasted(textfile.Decode(data))))
+	text, err := textfile.Read(data)
+	if err != nil {
+		return "", err
+	}
+	token := strings.TrimSpace(string(text))
 	if token == "" || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }) {
 		return "", msg.Error{Msg: msg.M("starvault.token.bad")}
 	}

@@ -7,15 +7,20 @@ import (
 	"unicode"
 
 	"github.com/charmbracelet/x/ansi"
-
-	"github.com/novatui/novatui/internal/text/wordwrap"
 )
 
 // Ellipsis marks what was cut off.
 const Ellipsis = "…"
 
 // Width is the number of terminal cells of s, escapes not counted.
-func Width(s string) int { return wordwrap.Width(s) }
+func Width(s string) int {
+	for i := range len(s) {
+		if s[i] < 0x20 || s[i] > 0x7e {
+			return ansi.StringWidth(s)
+		}
+	}
+	return len(s)
+}
 
 // Cut shortens s to w cells with an ellipsis at the end when it is longer.
 func Cut(s string, w int) string {
@@ -170,21 +175,30 @@ func splitWords(command string) []string {
 	return all
 }
 
+// Fill breaks a text into lines of at most w cells, and never breaks a word: a longer one gets a line of its own.
+func Fill(s string, w int) []string {
+	return breakAtSpaces(ansi.Wordwrap, strings.Join(strings.Fields(s), " "), w)
+}
+
+// breakAtSpaces hides the hyphens from a function of ansi, which would break a line in master-1 or in --data-dir.
+func breakAtSpaces(wrap func(s string, limit int, breakpoints string) string, s string, w int) []string {
+	const hyphen = "\uE004"
+	return strings.Split(strings.ReplaceAll(wrap(strings.ReplaceAll(s, "-", hyphen), w, ""), hyphen, "-"), "\n")
+}
+
 // wrap returns the lines of Wrap with Glue and goesOn still in them.
 func wrap(s string, w int) []string {
 	if w <= 0 {
 		return nil
 	}
-	var lines, pending []string
-	for _, word := range words(s, w) {
-		for _, piece := range wordwrap.Split(word, w) {
-			pending = append(pending, Cut(piece, w))
-		}
-		if strings.HasSuffix(word, goesOn) { // A backslash continues a command only at the end of a line.
-			lines, pending = append(lines, wordwrap.Fill(pending, w)...), nil
-		}
+	var lines []string
+	// A backslash continues a command only at the end of a line.
+	for part := range strings.SplitAfterSeq(strings.Join(words(s, w), " "), goesOn) {
+		lines = append(lines, breakAtSpaces(ansi.Wrap, strings.TrimPrefix(part, " "), w)...)
 	}
-	lines = append(lines, wordwrap.Fill(pending, w)...)
+	for i, line := range lines {
+		lines[i] = Cut(line, w) // A wide character may not fit at all.
+	}
 	if last := len(lines) - 1; last > 0 && lines[last] == "" { // after a command that ends in a space
 		return lines[:last]
 	}

@@ -9,8 +9,9 @@ import (
 
 // decoded returns the text of a file in UTF-8. Each byte of a legacy encoding becomes U+FFFD: in a
 // comment it does no harm, and a value that has one is refused with its line.
-func decoded(data []byte) []byte {
-	return textfile.CleanPasted([]byte(string([]rune(string(textfile.Decode(data))))))
+func decoded(data []byte) ([]byte, error) {
+	text, err := textfile.Read(data)
+	return []byte(string([]rune(string(text)))), err
 }
 
 var surrogateEscape = regexp.MustCompile(`\\u[dD][89a-fA-F][0-9a-fA-F]{2}`)

@@ -76,7 +76,11 @@ func load(path string, known func(sum string) bool) (Cluster, []Problem, error) 
 
 // parseAny reads the text of a cluster file, or of another file that describes a cluster.
 func parseAny(data []byte, shown, dir, abs, home string) (Cluster, []Problem, error) {
-	data = replaceSurrogates(decoded(data))
+	data, err := decoded(data)
+	if why, refused := errors.AsType[msg.Error](err); refused {
+		return Cluster{}, nil, Problems{{File: shown, Text: why.Msg}}
+	}
+	data = replaceSurrogates(data)
 	kind := recognise(data)
 	if kind == clusterFile {
 		return parse(data, shown, dir, abs, home)
@@ -124,7 +128,8 @@ func read(path string) ([]byte, *Stranger, error) {
 	if len(data) <= maxFile {
 		return data, theirs, nil
 	}
-	if pruned, ok := pruneList(decoded(data)); ok && len(data) <= maxList {
+	text, _ := decoded(data) // A text that is refused is no list.
+	if pruned, ok := pruneList(text); ok && len(data) <= maxList {
 		return pruned, theirs, nil
 	}
 	return nil, theirs, errTooLarge

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/agnivade/levenshtein"
 	yaml "go.yaml.in/yaml/v3"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/text/typo"
 	"github.com/novatui/novatui/internal/text/untrusted"
 	"github.com/novatui/novatui/remote"
 )
@@ -167,7 +167,7 @@ func nearest(s string, words []string) string {
 		if len(s) > 2*len(w) {
 			continue // It cannot be near, and may be too long to compare quickly.
 		}
-		if d := typo.CountEdits(s, w); d < distance && 2*d < len(w) {
+		if d := levenshtein.ComputeDistance(s, w); d < distance && 2*d < len(w) {
 			best, distance = w, d
 		}
 	}

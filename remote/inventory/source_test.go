@@ -201,7 +201,7 @@ func TestEncodings(t *testing.T) {
 }
 
 // TestRetyped: what was copied out of a chat or a web page, or saved with the lines of an old
-// Mac, is what was meant, and problems keep their lines.
+// Mac, is what was meant. A code fence is refused by its name.
 func TestRetyped(t *testing.T) {
 	for name, text := range map[string]string{
 		"inventory":    "[etcd]\nm1 ansible_host=10.0.0.1\nm2\n",
@@ -210,8 +210,6 @@ func TestRetyped(t *testing.T) {
 		for how, data := range map[string]string{
 			"old Mac":     strings.ReplaceAll(text, "\n", "\r"),
 			"hard spaces": strings.ReplaceAll(text, " ", "\u00a0"),
-			"a fence":     "\n```yaml\n" + text + "```\n",
-			"half of it":  "```\n" + text,
 			"invisible":   strings.ReplaceAll(text, "m1", "m1\u200b"),
 		} {
 			c, _, err := parseAny([]byte(data), "hosts", "/dir", "/dir/hosts", "/home/me")
@@ -220,7 +218,7 @@ func TestRetyped(t *testing.T) {
 			}
 		}
 	}
-	if _, _, err := parseAny([]byte("```\ncluster: c\nnodes: 7\n```"), "f", "/dir", "/dir/f", "/home/me"); err == nil || !strings.HasPrefix(err.Error(), "f:3:") {
+	if _, _, err := parseAny([]byte("```\n[etcd]\nm1\n```"), "f", "/dir", "/dir/f", "/home/me"); err == nil || !strings.Contains(err.Error(), "Markdown") {
 		t.Error(err)
 	}
 }

@@ -5,9 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/text"
-	"github.com/novatui/novatui/internal/text/wordwrap"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/theme"
@@ -72,7 +73,7 @@ func (x *scripts) lines(p widget.Painter, w int) []string {
 	for n, t := range x.texts {
 		out = append(out, "", p.T.S(theme.Accent, text.Cut(p.P.T("ui.review.script", "name", scriptName(n)), w)))
 		for _, l := range strings.Split(strings.TrimRight(t, "\n"), "\n") {
-			out = append(out, widget.Indent(p.Style(theme.Command, wordwrap.Split(text.Clean(l), max(20, w-4))), 4)...)
+			out = append(out, widget.Indent(p.Style(theme.Command, strings.Split(ansi.Hardwrap(text.Clean(l), max(20, w-4), true), "\n")), 4)...)
 		}
 	}
 	return out

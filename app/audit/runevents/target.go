@@ -141,5 +141,5 @@ func readText(ctx context.Context, flag, path string) ([]byte, error) {
 	if len(data) > maxFile {
 		return nil, msg.Error{Msg: msg.M("events.usage.large-file", "flag", flag, "path", path)}
 	}
-	return textfile.Decode(data), nil
+	return textfile.Decode(data), textfile.CheckEncoding(data)
 }

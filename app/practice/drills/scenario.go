@@ -138,7 +138,10 @@ func Parse(b []byte) (Scenario, error) {
 	if len(b) > mostFile {
 		return s, fmt.Errorf("it is larger than %d KiB", mostFile>>10)
 	}
-	b = textfile.CleanPasted(textfile.Decode(b))
+	b, err := textfile.Read(b)
+	if err != nil {
+		return s, err
+	}
 	if line := textfile.FindInvalidLine(b); line > 0 {
 		return s, msg.Error{Msg: msg.M("scenario-file.encoding", "line", line)}
 	}

@@ -54,12 +54,14 @@ type Config struct {
 // Missing keys get Vault's defaults.
 func ParseConfig(data []byte) (Config, error) {
 	c := Config{UserAttr: "cn", GroupAttr: "cn", GroupFilter: defaultGroupFilter}
-	text := textfile.CleanPasted(textfile.Decode(data))
+	text, err := textfile.Read(data)
+	if err != nil {
+		return c, err
+	}
 	if line := textfile.FindInvalidLine(text); line > 0 {
 		return c, msg.Error{Msg: msg.M("ldap.config.encoding", "line", line)}
 	}
 	// The parsers' errors are not shown: they can quote the file, which may contain bindpass.
-	var err error
 	if !json.Valid(text) {
 		text, err = yaml.YAMLToJSON(text)
 	}

@@ -78,7 +78,7 @@ func TestConfigInEveryForm(t *testing.T) {
 	utf16, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(response)
 	want := Config{URL: "ldap://a", UserDN: "ou=Люди", StartTLS: true, UserAttr: "cn", GroupAttr: "cn", GroupFilter: defaultGroupFilter}
 	for _, text := range []string{
-		response, utf16, "\ufeff" + strings.ReplaceAll(response, "\n", "\r\n"), "```json\n" + response + "```\n",
+		response, utf16, "\ufeff" + strings.ReplaceAll(response, "\n", "\r\n"),
 		"url: ldap://a\nuserdn: ou=Люди\nstarttls: true\nbindpass: planted\n",
 	} {
 		if got, err := ParseConfig([]byte(text)); err != nil || got != want {
@@ -88,6 +88,7 @@ func TestConfigInEveryForm(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                                 "no url",
 		"Key  Value\nbindpass  planted":    "not a JSON or YAML object",
+		"```json\n" + response + "```\n":   "Markdown",
 		"bindpass: *planted":               "not a JSON or YAML object",
 		`{"url":"a","starttls":"planted"}`: "starttls",
 		"url: a\nuserdn: \xcb\xfe\xe4\xe8": "line 2",

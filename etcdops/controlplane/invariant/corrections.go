@@ -6,8 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/agnivade/levenshtein"
+
 	"github.com/novatui/novatui/etcdops/controlplane"
-	"github.com/novatui/novatui/internal/text/typo"
 )
 
 // Correction is the value that the node's other settings and files show a blamed setting to need. It is what is left
@@ -75,7 +76,7 @@ func (n *node) correctPath(culprit Suspect) Correction {
 	for _, r := range n.references {
 		isBlamed := culprit.Setting == "" && r.Path == culprit.Path || r.Setting.File == culprit.Path && r.Setting.Name == culprit.Setting
 		_, isKubeadms := kubeadmFiles[strings.TrimPrefix(r.Path, n.Root+"/etc/kubernetes/")]
-		if usual := n.findKubeadmFile(r); isBlamed && !isKubeadms && usual != "" && usual != r.Path && typo.CountEdits(usual, r.Path) <= mostEdits && !n.mayBeRetired(usual, r) {
+		if usual := n.findKubeadmFile(r); isBlamed && !isKubeadms && usual != "" && usual != r.Path && levenshtein.ComputeDistance(usual, r.Path) <= mostEdits && !n.mayBeRetired(usual, r) {
 			return Correction{r.Setting.File, r.Setting.Name, r.Path, usual}
 		}
 	}

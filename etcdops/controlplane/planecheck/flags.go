@@ -5,8 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/agnivade/levenshtein"
+
 	"github.com/novatui/novatui/etcdops/controlplane"
-	"github.com/novatui/novatui/internal/text/typo"
 )
 
 // removedFlags are flags that Kubernetes has removed without a successor on the command line, so deleting them is safe.
@@ -46,7 +47,7 @@ func (n manifestCheck) guessFlag(name string, m controlplane.Manifest, rejected 
 	slices.Sort(known)
 	near := slices.DeleteFunc(slices.Compact(known), func(flag string) bool {
 		_, present := m.Flag(flag)
-		return present || typo.CountEdits(flag, rejected) > min(mostEdits, len(flag)/4)
+		return present || levenshtein.ComputeDistance(flag, rejected) > min(mostEdits, len(flag)/4)
 	})
 	if len(near) != 1 {
 		return ""

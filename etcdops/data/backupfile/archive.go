@@ -2,10 +2,9 @@ package backupfile
 
 import (
 	"archive/tar"
-	"archive/zip"
-	"compress/bzip2"
+	"cmp"
+	"context"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -15,15 +14,15 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/klauspost/compress/zstd"
+	"github.com/klauspost/compress/zip"
+	"github.com/mholt/archives"
 )
 
 const (
-	// zipDirectoryBytes is how much of a zip's central directory is read per allowed entry: archive/zip holds all of it in memory.
+	// zipDirectoryBytes is how much of a zip's central directory is read per allowed entry: the library holds all of it in memory.
 	zipDirectoryBytes = 512
 	zipEndBytes       = 22  // of the last record, which may end in zeros
 	zipEncrypted      = 0x1 // general purpose flag
-	zipMethodBzip2    = 12
 	maxNameBytes      = 1000
 )
 
@@ -44,36 +43,44 @@ func (a *archiveResult) err() error {
 	return ErrNoDatabase
 }
 
-func (w *walker) walkTar(r io.Reader, at position) error {
-	archive := tar.NewReader(w.limit(r, at))
+// walkArchive looks into each file of an archive.
+func (w *walker) walkArchive(format archives.Extraction, r io.Reader, at position, onEntry func()) error {
 	var result archiveResult
-	for {
-		h, err := archive.Next()
-		if errors.Is(err, io.EOF) {
-			return result.err()
+	var failure error // The library would add the entry's name to it, which is not safe to print.
+	err := format.Extract(w.ctx, r, func(_ context.Context, entry archives.FileInfo) error {
+		onEntry()
+		if failure = w.offerEntry(entry, at, &result); failure != nil {
+			return fs.SkipAll
 		}
-		if err != nil {
-			return classify(err)
-		}
-		if err := w.countEntry(h.Name); err != nil {
-			return err
-		}
-		if h.Typeflag != tar.TypeReg && h.Typeflag != tar.TypeGNUSparse {
-			continue
-		}
-		if w.Claim != nil && at.member == "" && w.Claim(Entry{archive, cleanName(h.Name), strings.Join(at.layers, ".")}) {
-			continue
-		}
-		open := func() (io.ReadCloser, error) { return io.NopCloser(archive), nil }
-		at.modified = h.ModTime
-		if err := w.walkEntry(h.Name, open, at, &result); err != nil {
-			return err
+		return nil
+	})
+	if err != nil {
+		return classify(err)
+	}
+	return cmp.Or(failure, result.err())
+}
+
+// offerEntry passes a file to Options.Claim, or else to walkEntry. Directories and links are only counted.
+func (w *walker) offerEntry(entry archives.FileInfo, at position, result *archiveResult) error {
+	if err := w.countEntry(entry.NameInArchive); err != nil {
+		return err
+	}
+	header, inTar := entry.Header.(*tar.Header)
+	// zip stores standard input as a pipe.
+	if entry.Mode()&(fs.ModeDir|fs.ModeSymlink) != 0 || inTar && header.Typeflag != tar.TypeReg && header.Typeflag != tar.TypeGNUSparse {
+		return nil
+	}
+	if w.Claim != nil && inTar && at.member == "" {
+		if content, err := entry.Open(); err == nil && w.Claim(Entry{content, cleanName(entry.NameInArchive), strings.Join(at.layers, ".")}) {
+			return nil
 		}
 	}
+	at.modified = entry.ModTime()
+	return w.walkEntry(entry, at, result)
 }
 
 // walkZip reads a zip archive, whose directory is at its end. source is what buffered reads from.
-func (w *walker) walkZip(source, buffered io.Reader, at position) error {
+func (w *walker) walkZip(format archives.Extraction, source, buffered io.Reader, at position) error {
 	file, seekable := source.(*io.SectionReader)
 	if !seekable {
 		temp, size, err := w.spool(buffered)
@@ -85,21 +92,9 @@ func (w *walker) walkZip(source, buffered io.Reader, at position) error {
 		}
 		file = io.NewSectionReader(temp, 0, size)
 	}
-	archive, err := w.openZip(file)
-	if err != nil {
-		return err
-	}
-	var result archiveResult
-	for _, entry := range archive.File {
-		if entry.Mode()&(fs.ModeDir|fs.ModeSymlink) != 0 { // zip stores standard input as a pipe
-			continue
-		}
-		at.modified = entry.Modified
-		if err := w.walkEntry(entry.Name, func() (io.ReadCloser, error) { return openZipEntry(entry) }, at, &result); err != nil {
-			return err
-		}
-	}
-	return result.err()
+	directory := &limitedReaderAt{r: file, left: 1<<17 + int64(w.Limits.Entries)*zipDirectoryBytes, err: &LimitError{Entries: w.Limits.Entries}}
+	size := min(file.Size(), measureWithoutZeros(file, file.Size())+zipEndBytes)
+	return w.walkArchive(format, io.NewSectionReader(directory, 0, size), at, func() { directory.err = nil })
 }
 
 func (w *walker) spool(r io.Reader) (*os.File, int64, error) {
@@ -114,38 +109,15 @@ func (w *walker) spool(r io.Reader) (*os.File, int64, error) {
 	return temp, size, err
 }
 
-func (w *walker) openZip(file *io.SectionReader) (*zip.Reader, error) {
-	directory := &limitedReaderAt{r: file, left: 1<<17 + int64(w.Limits.Entries)*zipDirectoryBytes, err: &LimitError{Entries: w.Limits.Entries}}
-	archive, err := zip.NewReader(directory, min(file.Size(), measureWithoutZeros(file, file.Size())+zipEndBytes))
-	if errors.Is(err, zip.ErrFormat) { // it begins like a zip archive and has no directory
-		return nil, ErrTruncated
+func openEntry(entry archives.FileInfo) (io.ReadCloser, error) {
+	if header, inZip := entry.Header.(zip.FileHeader); inZip && header.Flags&zipEncrypted != 0 {
+		return nil, &UnreadableError{Cause: CauseZipPassword}
 	}
+	content, err := entry.Open()
 	if err != nil {
 		return nil, classify(err)
 	}
-	directory.err = nil
-	for _, entry := range archive.File {
-		if err := w.countEntry(entry.Name); err != nil {
-			return nil, err
-		}
-	}
-	archive.RegisterDecompressor(zipMethodBzip2, func(r io.Reader) io.ReadCloser { return io.NopCloser(bzip2.NewReader(r)) })
-	archive.RegisterDecompressor(zstd.ZipMethodWinZip, zstd.ZipDecompressor())
-	return archive, nil
-}
-
-func openZipEntry(entry *zip.File) (io.ReadCloser, error) {
-	if entry.Flags&zipEncrypted != 0 {
-		return nil, &UnreadableError{Cause: CauseZipPassword}
-	}
-	r, err := entry.Open()
-	if errors.Is(err, zip.ErrAlgorithm) {
-		return nil, &UnreadableError{Cause: CauseZipMethod}
-	}
-	if err != nil {
-		return nil, classify(fmt.Errorf("opening a zip entry: %w", err))
-	}
-	return r, nil
+	return content, nil
 }
 
 // limitedReaderAt fails with err after left bytes, for as long as err is set.
@@ -176,13 +148,14 @@ func (w *walker) countEntry(name string) error {
 
 // walkEntry looks into one file of an archive. It fails only where the archive as a whole does: a corrupt log.gz beside
 // the snapshot does not matter.
-func (w *walker) walkEntry(name string, open func() (io.ReadCloser, error), at position, result *archiveResult) error {
+func (w *walker) walkEntry(file archives.FileInfo, at position, result *archiveResult) error {
+	name := file.NameInArchive
 	at.member, at.name = w.nameUniquely(path.Join(at.member, cleanName(name))), name
 	if w.Member != "" && !isWithin(at.member, w.Member) && !isWithin(w.Member, at.member) {
 		return nil
 	}
 	before := w.databases
-	r, err := open()
+	r, err := openEntry(file)
 	if err == nil {
 		entry := &limitedReader{ctx: w.ctx, r: r, count: &w.extracted[len(at.layers)-1], max: w.Limits.Bytes}
 		err = w.walk(entry, at)

@@ -1,17 +1,14 @@
 package backupfile
 
 import (
-	"archive/tar"
 	"bytes"
-	"compress/bzip2"
-	"errors"
+	"compress/gzip"
+	"context"
+	"fmt"
 	"io"
 
-	"github.com/klauspost/compress/zlib"
 	"github.com/klauspost/compress/zstd"
-	"github.com/pierrec/lz4/v4"
-	"github.com/ulikunitz/xz"
-	"github.com/ulikunitz/xz/lzma"
+	"github.com/mholt/archives"
 
 	"github.com/novatui/novatui/etcdops/data/boltformat"
 )
@@ -22,39 +19,78 @@ const (
 	headBytes = boltformat.MaxPageSize + metaBytes
 )
 
-// maxWindow bounds the memory of a decoder. zstd and xz need no more at their highest presets.
+// maxWindow bounds the memory of zstd's decoder. It needs no more at its highest preset.
 const maxWindow = 128 << 20
 
-var errLargeWindow = errors.New("the dictionary is too large")
-
-// codec is a compression format.
-type codec struct {
-	extension string
-	magics    []string
-	// weakMagic is set where other files begin with the same bytes by chance.
-	weakMagic bool
-	open      openFunc
+// Format is a kind of archive or of compression. The zero value is neither.
+type Format struct {
+	// Name is what stands for it in Database.Packing.
+	Name string
+	// Archive is set for an archive, and Compression otherwise.
+	Archive     archives.Extraction
+	Compression archives.Compression
+	// otherMagic begins a variant that the library reads, but does not recognise.
+	otherMagic string
 }
 
-var codecs = []codec{
-	{extension: "gz", magics: []string{"\x1f\x8b\x08"}, open: openGzip},
-	// pzstd begins with a skippable frame.
-	{extension: "zst", magics: []string{"\x28\xb5\x2f\xfd", "\x50\x2a\x4d\x18"}, open: allowPadding(4, openZstd)},
-	{extension: "xz", magics: []string{"\xfd7zXZ\x00"}, open: openPaddedXZ},
-	{extension: "bz2", magics: []string{"BZh"}, open: allowPadding(2, openBzip2)},
-	{extension: "lz4", magics: []string{"\x04\x22\x4d\x18"}, open: allowPadding(4, openLZ4)},
-	// The legacy format has no end mark.
-	{extension: "lz4", magics: []string{"\x02\x21\x4c\x18"}, open: openLZ4},
-	{extension: "zlib", magics: []string{"\x78\x01", "\x78\x5e", "\x78\x9c", "\x78\xda"}, weakMagic: true, open: zlib.NewReader},
+// The names of the archives.
+const (
+	Tar = "tar"
+	Zip = "zip"
+)
+
+// formats are tried in this order. archives.Identify tries all of its own in a random one, and takes some texts for Brotli.
+var formats = []Format{
+	{Name: Tar, Archive: archives.Tar{}},
+	{Name: Zip, Archive: archives.Zip{}},
+	{Name: "gz", Compression: archives.Gz{}},
+	{Name: "zst", otherMagic: "\x50\x2a\x4d\x18", Compression: archives.Zstd{ // of pzstd
+		DecoderOptions: []zstd.DOption{zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true), zstd.WithDecoderMaxWindow(maxWindow)},
+	}},
+	{Name: "xz", Compression: archives.Xz{}},
+	{Name: "bz2", Compression: archives.Bz2{}},
+	{Name: "lz4", otherMagic: "\x02\x21\x4c\x18", Compression: archives.Lz4{}}, // of lz4 -l
 }
 
-func codecOf(head []byte) (codec, bool) {
-	for _, c := range codecs {
-		if hasAnyPrefix(head, c.magics...) {
-			return c, true
+// zlib is not among formats, because other files begin with its two bytes by chance.
+var zlib = Format{Name: "zlib", Compression: archives.Zlib{}}
+
+func (f Format) matches(head []byte) bool {
+	var format archives.Format = f.Archive
+	if f.Archive == nil {
+		format = f.Compression
+	}
+	match, _ := format.Match(context.Background(), "", bytes.NewReader(head)) // Memory does not fail.
+	return match.ByStream || f.otherMagic != "" && hasAnyPrefix(head, f.otherMagic)
+}
+
+// FindFormat returns the format of a file with this beginning, if it is packed.
+func FindFormat(head []byte) (format Format, packed bool) {
+	if isDatabase(head) { // About one meta page in 1,200 is also a valid header of tar.
+		return Format{}, false
+	}
+	for _, f := range formats {
+		if f.matches(head) {
+			return f, true
 		}
 	}
-	return codec{}, false
+	return Format{}, false
+}
+
+// IsPacked reports whether a file begins as an archive or as compressed data does.
+func IsPacked(file io.ReaderAt) bool {
+	_, packed := FindFormat(readHead(file))
+	return packed
+}
+
+// NewGzipReader decompresses what tar -z or Vault has written: one stream, which may be followed by padding.
+func NewGzipReader(r io.Reader) (io.Reader, error) {
+	stream, err := gzip.NewReader(r)
+	if err != nil {
+		return nil, fmt.Errorf("reading the header: %w", err)
+	}
+	stream.Multistream(false)
+	return stream, nil
 }
 
 func hasAnyPrefix(head []byte, prefixes ...string) bool {
@@ -64,54 +100,6 @@ func hasAnyPrefix(head []byte, prefixes ...string) bool {
 		}
 	}
 	return false
-}
-
-func openBzip2(r io.Reader) (io.ReadCloser, error) { return io.NopCloser(bzip2.NewReader(r)), nil }
-
-func openLZ4(r io.Reader) (io.ReadCloser, error) { return io.NopCloser(lz4.NewReader(r)), nil }
-
-func openZstd(r io.Reader) (io.ReadCloser, error) {
-	decoder, err := zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true), zstd.WithDecoderMaxWindow(maxWindow))
-	if err != nil {
-		return nil, classify(err)
-	}
-	return decoder.IOReadCloser(), nil
-}
-
-// openXZ checks the dictionary size in the first block header itself, because the library allocates whatever it says.
-func openXZ(r io.Reader) (io.ReadCloser, error) {
-	const streamHeader, lzma2Filter = 12, "\x21\x01"
-	head := make([]byte, 32)
-	if _, err := io.ReadFull(r, head); err != nil {
-		return nil, err
-	}
-	if _, properties, found := bytes.Cut(head[streamHeader:], []byte(lzma2Filter)); found && len(properties) > 0 {
-		if size, err := lzma.DecodeDictCap(properties[0]); err == nil && size > maxWindow {
-			return nil, errLargeWindow
-		}
-	}
-	decoder, err := xz.NewReader(io.MultiReader(bytes.NewReader(head), r))
-	if err != nil {
-		return nil, classify(err)
-	}
-	return io.NopCloser(decoder), nil
-}
-
-func needsLargeWindow(err error) bool {
-	return errors.Is(err, errLargeWindow) || errors.Is(err, zstd.ErrWindowSizeExceeded) || errors.Is(err, zstd.ErrDecoderSizeExceeded)
-}
-
-func isZip(head []byte) bool { return hasAnyPrefix(head, "PK\x03\x04") }
-
-// isTar goes by the checksum of the first header, because the oldest format has no magic. archive/tar reads a blank
-// checksum as 0 and also accepts the sum of signed bytes, which is 0 for about one bbolt meta page in 1,200.
-func isTar(head []byte) bool {
-	const checksumStart, checksumEnd = 148, 156
-	if len(head) < checksumEnd || !bytes.ContainsAny(head[checksumStart:checksumEnd], "01234567") {
-		return false
-	}
-	_, err := tar.NewReader(bytes.NewReader(head)).Next()
-	return err == nil
 }
 
 // isDatabase reports whether either of the first two pages is a meta page of bbolt.
@@ -126,13 +114,6 @@ func isDatabase(head []byte) bool {
 		}
 	}
 	return false
-}
-
-// IsPacked reports whether a file begins as an archive or as compressed data does.
-func IsPacked(file io.ReaderAt) bool {
-	head := readHead(file)
-	c, compressed := codecOf(head)
-	return compressed && !c.weakMagic || isZip(head) || isTar(head)
 }
 
 func readHead(file io.ReaderAt) []byte {

@@ -91,8 +91,8 @@ func isOpenPGP(head []byte) bool {
 
 // beginsBackup reports whether a database, an archive or compressed data begins at head.
 func beginsBackup(head []byte) bool {
-	c, compressed := codecOf(head)
-	return compressed && !c.weakMagic || isZip(head) || isDatabase(head[:min(len(head), metaBytes)]) || isTar(head)
+	_, packed := FindFormat(head)
+	return packed || isDatabase(head[:min(len(head), metaBytes)])
 }
 
 // measureLeadingText returns the length of the lines of text in front of a backup, or 0.

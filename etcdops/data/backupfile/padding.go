@@ -1,87 +1,13 @@
 package backupfile
 
 import (
-	"bufio"
 	"bytes"
 	"crypto/sha256"
-	"errors"
 	"io"
 	"math"
 
-	"github.com/klauspost/compress/gzip"
-
 	"github.com/novatui/novatui/etcdops/data/boltformat"
 )
-
-// padded is a decoder whose input may end in zeros, as a tape or dd conv=sync leaves it.
-type padded struct{ decoder, input io.Reader }
-
-func (p padded) Read(buffer []byte) (int, error) {
-	n, err := p.decoder.Read(buffer)
-	if !errors.Is(err, errNoMoreStreams) {
-		return n, err
-	}
-	for rest := make([]byte, 4096); ; {
-		size, err := p.input.Read(rest)
-		if len(bytes.TrimRight(rest[:size], "\x00")) > 0 {
-			return n, &UnreadableError{Cause: CauseDataAfter}
-		}
-		if err != nil {
-			return n, err
-		}
-	}
-}
-
-var errNoMoreStreams = errors.New("no compressed stream follows")
-
-// NewGzipReader decompresses a file as gzip does, which ignores zeros at its end.
-func NewGzipReader(r io.Reader) (io.Reader, error) {
-	input := bufio.NewReader(r)
-	decoder, err := openGzip(input)
-	if err != nil {
-		return nil, err
-	}
-	return padded{decoder, input}, nil
-}
-
-// gzipMembers reads member by member, because the library takes short padding for a truncated header.
-type gzipMembers struct {
-	member *gzip.Reader
-	input  *bufio.Reader
-}
-
-func openGzip(r io.Reader) (io.ReadCloser, error) {
-	input := bufio.NewReader(r) // This is r itself where that is buffered.
-	member, err := gzip.NewReader(input)
-	if err != nil {
-		return nil, classify(err)
-	}
-	return io.NopCloser(gzipMembers{member, input}), nil
-}
-
-func (g gzipMembers) Read(p []byte) (n int, err error) {
-	for n == 0 && err == nil && len(p) > 0 {
-		g.member.Multistream(false)
-		if n, err = g.member.Read(p); errors.Is(err, io.EOF) {
-			err = g.openNext()
-		}
-	}
-	return n, err
-}
-
-func (g gzipMembers) openNext() error {
-	next, err := g.input.Peek(1)
-	if err != nil {
-		return err //nolint:wrapcheck // io.EOF must stay bare.
-	}
-	if next[0] != 0x1f {
-		return errNoMoreStreams
-	}
-	if err := g.member.Reset(g.input); err != nil {
-		return classify(err)
-	}
-	return nil
-}
 
 // maxPadding bounds the search for the end of the data in a file that ends in zeros.
 const maxPadding = 64 << 20

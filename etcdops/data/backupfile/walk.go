@@ -9,13 +9,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/novatui/novatui/internal/ctxio"
 )
 
 // Errors of Walk, beside UnreadableError and LimitError.
@@ -124,13 +124,18 @@ func (w *walker) walk(r io.Reader, at position) error {
 	in := w.buffers[depth]
 	in.Reset(r)
 	head, err := in.Peek(headBytes)
-	switch c, compressed := codecOf(head); {
-	case isTar(head):
-		return w.walkTar(in, w.enter(at, "tar"))
-	case isZip(head):
-		return w.walkZip(r, in, w.enter(at, "zip"))
-	case compressed:
-		return w.walkCompressed(c, in, w.enter(at, c.extension))
+	format, packed := FindFormat(head)
+	if !packed && hasAnyPrefix(head, "x") && zlib.matches(head) { // with the window that every program uses
+		format = zlib
+	}
+	switch {
+	case format.Name == Zip:
+		return w.walkZip(format.Archive, r, in, w.enter(at, Zip))
+	case format.Archive != nil:
+		at = w.enter(at, format.Name)
+		return w.walkArchive(format.Archive, w.limit(in, at), at, func() {})
+	case format.Compression != nil:
+		return w.walkCompressed(format, r, in, w.enter(at, format.Name))
 	case w.Match(head):
 		return w.visitDatabase(in, at)
 	case err != nil && !errors.Is(err, io.EOF):
@@ -151,19 +156,23 @@ func (w *walker) visitDatabase(r io.Reader, at position) error {
 	return w.visit(Database{Reader: classifying{r}, Member: at.member, Name: at.name, Packing: strings.Join(at.layers, "."), Modified: at.modified})
 }
 
-func (w *walker) walkCompressed(c codec, r *bufio.Reader, at position) error {
-	decoder, err := c.open(r)
+// walkCompressed looks into a compressed stream. source is what buffered reads from.
+func (w *walker) walkCompressed(format Format, source, buffered io.Reader, at position) error {
+	before := w.databases
+	decoder, err := format.Compression.OpenReader(ctxio.NewReader(w.ctx, buffered))
 	if err != nil {
 		return classify(err)
 	}
 	defer func() { _ = decoder.Close() }() // it only frees memory
-	content, before := w.limit(padded{decoder, w.limit(r, at)}, at), w.databases
-	err = w.walk(content, at)
-	if err == nil {
+	content := w.limit(decoder, at)
+	if err = w.walk(content, at); err == nil {
 		_, err = io.Copy(io.Discard, classifying{content}) // the checksum is at the end
 	}
-	if c.weakMagic && w.databases == before && errors.Is(err, ErrCorrupt) {
+	if format.Name == zlib.Name && w.databases == before && errors.Is(err, ErrCorrupt) {
 		return ErrNoDatabase
+	}
+	if errors.Is(err, ErrTruncated) && errors.Is(content.err, io.ErrUnexpectedEOF) && w.hasShortPadding(format, source) {
+		err = &UnreadableError{Cause: CauseDataAfter}
 	}
 	if unreadable, ok := errors.AsType[*UnreadableError](err); ok && len(at.layers) > 1 {
 		unreadable.Nested = true // The decoder does not know where its stream lies.
@@ -171,8 +180,27 @@ func (w *walker) walkCompressed(c codec, r *bufio.Reader, at position) error {
 	return err
 }
 
+// hasShortPadding tells a truncated file from one with a few zeros behind its stream, which a decoder takes for the
+// truncated header of another stream. Given a whole header, it sees that this is none. The added bytes are not zeros,
+// because those could complete a truncated stream.
+func (w *walker) hasShortPadding(format Format, source io.Reader) bool {
+	const longestHeader = 10
+	file, seekable := source.(*io.SectionReader)
+	if !seekable || measureWithoutZeros(file, file.Size()) == file.Size() {
+		return false
+	}
+	more := strings.NewReader(strings.Repeat("\xff", longestHeader))
+	decoder, err := format.Compression.OpenReader(io.MultiReader(io.NewSectionReader(file, 0, file.Size()), more))
+	if err != nil {
+		return false
+	}
+	defer func() { _ = decoder.Close() }() // it only frees memory
+	_, err = io.Copy(io.Discard, ctxio.NewReader(w.ctx, decoder))
+	return err != nil && isWrongMagic(err)
+}
+
 // limit bounds a stream by the walk's context and by Limits.Bytes.
-func (w *walker) limit(r io.Reader, at position) io.Reader {
+func (w *walker) limit(r io.Reader, at position) *limitedReader {
 	return &limitedReader{ctx: w.ctx, r: r, count: &w.unpacked[len(at.layers)-1], max: w.Limits.Bytes}
 }
 
@@ -195,39 +223,4 @@ func (l *limitedReader) Read(p []byte) (int, error) {
 	}
 	l.err = err
 	return n, err
-}
-
-// classifying passes the errors of a stream through classify.
-type classifying struct{ r io.Reader }
-
-func (c classifying) Read(p []byte) (int, error) {
-	n, err := c.r.Read(p)
-	if err != nil && err != io.EOF { //nolint:errorlint // only the bare EOF is a regular end
-		err = classify(err)
-	}
-	return n, err
-}
-
-// classify maps the errors of the decoders, of which every library has its own, to ours.
-func classify(err error) error {
-	var unreadable *UnreadableError
-	switch {
-	case isFatal(err), errors.Is(err, ErrTruncated), errors.Is(err, ErrCorrupt), errors.As(err, &unreadable):
-		return err
-	case errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF):
-		return ErrTruncated
-	case needsLargeWindow(err):
-		return &UnreadableError{Cause: CauseWindow}
-	case err.Error() == "xz: unsupported filter count": // The library has verified the block's header by then.
-		return &UnreadableError{Cause: CauseXZFilter}
-	}
-	return fmt.Errorf("%w: %w", ErrCorrupt, err)
-}
-
-// isFatal reports whether an error ends the walk even in an archive entry that holds no database.
-func isFatal(err error) bool {
-	var disk *fs.PathError
-	var limit *LimitError
-	return errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, ErrUnsafeName) ||
-		errors.As(err, &disk) || errors.As(err, &limit)
 }

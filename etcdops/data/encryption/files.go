@@ -248,7 +248,11 @@ func Load(ctx context.Context, path string) ([]Config, error) {
 // parseOtherForm reads a configuration that was copied from a chat, has comments in a legacy encoding, or is still in
 // the Secret in which OpenShift keeps it.
 func parseOtherForm(content []byte) (Config, error) {
-	text := textfile.CleanPasted(bytes.ToValidUTF8(textfile.Decode(content), []byte("?")))
+	text, err := textfile.Read(content)
+	if err != nil {
+		return Config{}, fmt.Errorf("%w: %w", ErrInvalid, err)
+	}
+	text = bytes.ToValidUTF8(text, []byte("?"))
 	if bytes.HasPrefix(text, []byte("$ANSIBLE_VAULT;")) {
 		return Config{}, fmt.Errorf("%w: it is encrypted with Ansible Vault; pass the output of ansible-vault view", ErrInvalid)
 	}
@@ -257,7 +261,6 @@ func parseOtherForm(content []byte) (Config, error) {
 		Data map[string]string
 	}
 	if len(text) <= maxConfigBytes && yaml.Unmarshal(text, &secret) == nil && secret.Kind == "Secret" {
-		var err error
 		if text, err = base64.StdEncoding.DecodeString(secret.Data["encryption-config"]); err != nil || len(text) == 0 {
 			return Config{}, fmt.Errorf("%w: it is a Secret without the key encryption-config in base64", ErrInvalid)
 		}

@@ -71,11 +71,13 @@ func TestKeysThatDifferAfterAColon(t *testing.T) {
 // TestPastedConfig: the user's file may come from a chat, but an API server would not start with such a file.
 func TestPastedConfig(t *testing.T) {
 	path := t.TempDir() + "/enc.yaml"
-	for _, text := range []string{strings.ReplaceAll(et.Original, " ", "\u00a0"), "```yaml\n" + et.Original + "```\n"} {
-		must(t, os.WriteFile(path, []byte(text), 0o600))
-		if configs, err := Load(t.Context(), path); err != nil || configs[0].Decrypt(et.Load(t).Values)[et.SecretKey] == nil || !CheckFile(path, nil).Invalid {
-			t.Errorf("%.20q: %v", text, err)
-		}
+	must(t, os.WriteFile(path, []byte(strings.ReplaceAll(et.Original, " ", "\u00a0")), 0o600))
+	if configs, err := Load(t.Context(), path); err != nil || configs[0].Decrypt(et.Load(t).Values)[et.SecretKey] == nil || !CheckFile(path, nil).Invalid {
+		t.Errorf("with non-breaking spaces: %v", err)
+	}
+	must(t, os.WriteFile(path, []byte("```yaml\n"+et.Original+"```\n"), 0o600))
+	if _, err := Load(t.Context(), path); err == nil || !strings.Contains(err.Error(), "Markdown") {
+		t.Errorf("in a code fence: %v", err)
 	}
 }
 

@@ -195,9 +195,13 @@ func TestFilesOfRealTools(t *testing.T) {
 	}{
 		{"bzip2", "tar -cjf out db", ""},
 		{"xz", "xz -T2 --block-size=32KiB -c db >out", ""},
-		{"xz", "xz --x86 --lzma2 -c db >out", backupfile.CauseXZFilter},
-		{"xz", "tar -cf - db | xz --delta --lzma2 >out", backupfile.CauseXZFilter},
-		{"xz", "xz --x86 --lzma2 db && tar -cf out db.xz", backupfile.CauseXZFilter},
+		{"xz", "xz --x86 --lzma2 -c db >out", ""},
+		{"xz", "tar -cf - db | xz --delta --lzma2 >out", ""},
+		{"xz", "xz --x86 --lzma2 db && tar -cf out db.xz", ""},
+		{"xz", "xz --arm64 --lzma2 -c db >out", backupfile.CauseXZFilter},
+		{"xz", "xz -9 -c db >out", ""},
+		{"xz", "xz --lzma2=preset=0,dict=96MiB -c db >out", backupfile.CauseWindow},
+		{"pzstd", "pzstd -q -c db >out", ""},
 		{"lz4", "lz4 -q -BX -c db >out", ""},
 		{"lz4", "lz4 -q -l -c db >out", ""},
 		{"zstd", "tar --format=v7 -cf - db | zstd -q >out", ""},
@@ -223,12 +227,6 @@ func TestFilesOfRealTools(t *testing.T) {
 			x := readEveryWay(t, mustRead(t, maker.Dir+"/out"))
 			if c.cause == "" && x.ContentSHA256 != sumOf(db) || c.cause != "" && (x.Unreadable == nil || x.Unreadable.Cause != c.cause) {
 				t.Fatalf("%s: %+v", c.script, x)
-			}
-			if c.cause == backupfile.CauseXZFilter && !x.Unreadable.Nested {
-				out, err := exec.CommandContext(t.Context(), "sh", "-c", x.Unreadable.Command(maker.Dir+"/out")).CombinedOutput() //nolint:gosec // It is under test.
-				if err != nil || readEveryWay(t, mustRead(t, maker.Dir+"/out.out")).ContentSHA256 != sumOf(db) {
-					t.Errorf("%s: the printed command does not unpack it: %s, %v", c.script, out, err)
-				}
 			}
 		})
 	}

@@ -11,6 +11,7 @@ import (
 	bolt "go.etcd.io/bbolt"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/data/backupfile"
 	"github.com/novatui/novatui/test/testkit"
 )
 
@@ -38,16 +39,23 @@ func mustInspect(t *testing.T, path string) Inspection {
 	return x
 }
 
-func TestZeroPaddingIsRead(t *testing.T) {
+// TestZeroPaddingIsReadOrNamed: a file that a tape or dd has padded is never called truncated or corrupt.
+func TestZeroPaddingIsReadOrNamed(t *testing.T) {
 	db := saved(sample(t))
-	for _, script := range []string{
-		"gzip -c db", "tar czf - db", "split -n 3 --filter=gzip db", "tar cf - db", "zip -q - db",
-		"zstd -c db", "xz -1 -c db", "bzip2 -c db", "lz4 -c db",
+	for script, allowsPadding := range map[string]bool{
+		"tar cf - db": true, "zip -q - db": true, "xz -1 -c db": true,
+		"gzip -c db": false, "tar czf - db": false, "split -n 3 --filter=gzip db": false, "zstd -c db": false, "bzip2 -c db": false, "lz4 -c db": false,
 	} {
 		t.Run(script, func(t *testing.T) {
 			packed := mustRead(t, runOnFile(t, db, script+" >out")+"/out")
-			for _, zeros := range []int{0, 1, 3, 6002, 1 << 20} {
-				if x := readEveryWay(t, slices.Concat(packed, make([]byte, zeros))); x.Problem != "" || x.ContentSHA256 != sumOf(db) {
+			for _, zeros := range []int{0, 1, 3, 8, 6000, 1 << 20} {
+				if strings.HasPrefix(script, "xz") && zeros%4 != 0 { // Its files and blocks of any medium have multiples of four bytes.
+					continue
+				}
+				x := readEveryWay(t, slices.Concat(packed, make([]byte, zeros)))
+				isRead := x.Problem == "" && x.ContentSHA256 == sumOf(db)
+				isNamed := x.Unreadable != nil && x.Unreadable.Cause == backupfile.CauseDataAfter
+				if !isRead && (zeros == 0 || allowsPadding || !isNamed) {
 					t.Errorf("%d zeros: %s: %s", zeros, x.Problem, x.Error)
 				}
 			}

@@ -2,25 +2,26 @@ package etcdlog
 
 import (
 	"io"
-	"regexp"
 	"strings"
 	"testing"
 	"testing/iotest"
 )
 
-func FuzzColourless(f *testing.F) {
-	f.Add("permission \x1b[01;31m\x1b[Kdenied\x1b[m\x1b[K\n")
-	f.Add("cut \x1b[01;\nnext line, \x1bM and \x1b[3\x1b[0m the end\x1b[")
-	f.Add("\x1b[38:5:196mdenied\x1b(B\x1b[m")
-	sequence := regexp.MustCompile(`\x1b([\[(][0-?]*[^\n\x1b]?)?`)
-	f.Fuzz(func(t *testing.T, s string) {
-		if strings.IndexFunc(s, func(r rune) bool { return r > '~' }) >= 0 {
-			return // The expression counts characters, and the reader bytes.
+func TestColoursAreRemovedWithinTheirLine(t *testing.T) {
+	long := strings.Repeat("x", 3*headBytes)
+	for coloured, want := range map[string]string{
+		"permission \x1b[01;31m\x1b[Kdenied\x1b[m\x1b[K\r\n": "permission denied\r\n",
+		"\x1b[38:5:196mотказано\tв доступе\x1b(B\x1b[m":      "отказано\tв доступе",
+		"cut \x1b[01;\nnext \x1b]0;title\nlast\n":            "cut \nnext \nlast\n",
+		"\x1b[31m\x90\x1b[m \x98 denied\n":                   "\uFFFD \uFFFD denied\n",
+		"\x1b[31m" + long + "\x1b[m\n":                       long + "\n",
+	} {
+		r, err := Open(iotest.OneByteReader(strings.NewReader(coloured)))
+		if err != nil {
+			t.Fatal(err)
 		}
-		want := sequence.ReplaceAllString(s, "")
-		got, err := io.ReadAll(&colourless{from: iotest.OneByteReader(strings.NewReader(s))})
-		if err != nil || string(got) != want || stripEscapes(s) != want {
-			t.Errorf("%q: read %q (%v) and stripped %q, want %q", s, got, err, stripEscapes(s), want)
+		if got, err := io.ReadAll(r); err != nil || string(got) != want {
+			t.Errorf("%.60q became %.60q, want %.60q; %v", coloured, got, want, err)
 		}
-	})
+	}
 }

@@ -1,6 +1,7 @@
 package etcdlog
 
 import (
+	"archive/tar"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/klauspost/compress/gzip"
+	"github.com/mholt/archives"
 
 	"github.com/novatui/novatui/assets/msg"
 )
@@ -72,18 +74,27 @@ func TestOpen(t *testing.T) {
 	for i := range 5000 {
 		_, _ = fmt.Fprint(w, i, line) // into memory
 	}
-	_ = w.Close()
+	var compressed, archive strings.Builder
+	xz, err := archives.Xz{}.OpenWriter(&compressed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = io.WriteString(xz, line)
+	if err := errors.Join(err, xz.Close(), w.Close(), tar.NewWriter(&archive).WriteHeader(&tar.Header{Name: "etcd.log"})); err != nil {
+		t.Fatal(err)
+	}
 	for _, c := range []struct{ name, in, refused string }{
 		{"plain", line, ""},
 		{"a mark of UTF-8", "\ufeff" + line, ""},
 		{"bzip2", string(bz2), ""},
-		{"lines of an old Mac", strings.ReplaceAll(line, "\n", "\r"), ""},
+		{"lines of an old Mac", strings.ReplaceAll(line+line, "\n", "\r"), "explain.file.cr"},
+		{"UTF-16 without a mark", strings.Join(strings.Split(line, ""), "\x00"), "textfile.utf-16"},
 		{"cut off", b.String()[:b.Len()/2], "explain.file.damaged"},
 		{"hardly begun", b.String()[:5], "explain.file.damaged"},
-		{"xz", "\xfd7zXZ\x00\x00", "explain.file.xz"},
+		{"xz", compressed.String(), ""},
 		{"a workbook", "PK\x03\x04\x14\x00", "explain.file.zip"},
 		{"a binary journal", "LPKSHHRH\x00", "explain.file.journal"},
-		{"tar", "etcd.log" + strings.Repeat("\x00", 249) + "ustar\x0000", "explain.file.tar"},
+		{"tar", archive.String(), "explain.file.tar"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r, err := Open(strings.NewReader(c.in))

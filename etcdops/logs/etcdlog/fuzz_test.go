@@ -2,10 +2,8 @@ package etcdlog_test
 
 import (
 	"bytes"
-	"io"
 	"strings"
 	"testing"
-	"testing/iotest"
 	"unicode/utf8"
 
 	"github.com/novatui/novatui/etcdops"
@@ -51,31 +49,6 @@ func FuzzParse(f *testing.F) {
 		}}})
 		if len(v.Members) != 1 {
 			t.Errorf("%d members", len(v.Members))
-		}
-	})
-}
-
-// FuzzDecodeUTF16: files as Windows writes them. What it makes is UTF-8, in bounded
-// size, however it is read; and what is not UTF-16 loses only its byte order mark.
-func FuzzDecodeUTF16(f *testing.F) {
-	for _, s := range []string{"", "\xff\xfe", "\xfe\xff", "\xff\xfea\x00\n\x00", "\xfe\xff\x00a\x00\n", "\xff\xfe\x00\xd8a", "\xff\xfe\x3d\xd8\x00\xde\n\x00", "x"} {
-		f.Add([]byte(s))
-	}
-	for _, c := range logtest.Seeds(f)[:20] {
-		f.Add([]byte(strings.Join(c.Log, "\r\n")))
-	}
-	f.Fuzz(func(t *testing.T, b []byte) {
-		whole, err := io.ReadAll(etcdlog.DecodeUTF16(bytes.NewReader(b)))
-		if err != nil || len(whole) > 3*len(b) {
-			t.Fatalf("%d bytes of %d, %v", len(whole), len(b), err)
-		}
-		pieces, err := io.ReadAll(etcdlog.DecodeUTF16(iotest.OneByteReader(bytes.NewReader(b))))
-		if err != nil || !bytes.Equal(whole, pieces) {
-			t.Fatalf("in pieces %q, in one %q, %v", pieces, whole, err)
-		}
-		wide := bytes.HasPrefix(b, []byte("\xff\xfe")) || bytes.HasPrefix(b, []byte("\xfe\xff"))
-		if wide && !utf8.Valid(whole) || !wide && !bytes.Contains(b, []byte{0}) && !bytes.Equal(whole, bytes.TrimPrefix(b, []byte("\ufeff"))) {
-			t.Errorf("%q became %q", b, whole)
 		}
 	})
 }

@@ -3,75 +3,70 @@ package etcdlog
 import (
 	"bufio"
 	"bytes"
-	"compress/bzip2"
 	"errors"
 	"io"
-
-	"github.com/klauspost/compress/gzip"
-	"github.com/klauspost/compress/zstd"
+	"regexp"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/data/backupfile"
+	"github.com/novatui/novatui/internal/text/textfile"
 )
 
 // maxUnpacked is how much a packed log may hold: a small file can hold endlessly much.
 const maxUnpacked = 2 << 30
 
-// maxWindow bounds the memory that a zstd file may ask for.
-const maxWindow = 128 << 20
+// headBytes is how much of a file tells what it is.
+const headBytes = 64 << 10
 
-// headBytes is how much of a file tells what it is: the mark of a tar archive stands last.
-const headBytes = 262
-
-// refused are files that hold logs and that are not read, by the bytes that they have at a place.
-var refused = []struct {
-	at    int
-	mark  string
-	known string
-}{
-	{0, "\xfd7zXZ\x00", "explain.file.xz"},
-	{0, "PK\x03\x04", "explain.file.zip"},
-	{0, "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", "explain.file.zip"}, // a workbook of Excel up to 2003
-	{0, "7z\xbc\xaf\x27\x1c", "explain.file.zip"},
-	{0, "LPKSHHRH", "explain.file.journal"},
-	{257, "ustar", "explain.file.tar"},
+// refused are the files that hold logs, but are no text and no format of backupfile, by their first bytes.
+var refused = map[string]string{
+	"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1": "explain.file.zip", // a workbook of Excel up to 2003
+	"7z\xbc\xaf\x27\x1c":               "explain.file.zip",
+	"LPKSHHRH":                         "explain.file.journal",
 }
 
-// Open reads a log as UTF-8 text. It unpacks what logrotate and people pack logs with, reads
-// the encodings of Windows, and removes colour codes. A msg.Error names a file that holds no text,
-// and how its log is had.
+// Open reads a log as UTF-8 text. It decompresses it, converts UTF-16, and removes colour codes. A msg.Error names a
+// file that cannot be read so, and says how to get its log.
 func Open(r io.Reader) (io.Reader, error) {
-	br := bufio.NewReaderSize(&lasting{from: r}, 64<<10)
-	head, _ := br.Peek(headBytes) // what is wrong with the file, its reader is told
-	packed := true
-	var from io.Reader
-	var err error
-	switch {
-	case bytes.HasPrefix(head, []byte("\x1f\x8b")):
-		from, err = gzip.NewReader(br)
-	case bytes.HasPrefix(head, []byte("BZh")):
-		from = bzip2.NewReader(br)
-	case bytes.HasPrefix(head, []byte("\x28\xb5\x2f\xfd")):
-		from, err = zstd.NewReader(br, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxWindow))
-	default:
-		from, packed = br, false
+	content, head := peek(&lasting{from: r})
+	if format, _ := backupfile.FindFormat(head); format.Compression != nil {
+		decoder, err := format.Compression.OpenReader(content)
+		if err != nil {
+			return nil, damaged(err)
+		}
+		content, head = peek(&lasting{from: &bounded{decoder, maxUnpacked}})
 	}
-	if err != nil {
-		return nil, damaged(err)
+	if err := checkText(head); err != nil {
+		return nil, err
 	}
-	if packed {
-		br = bufio.NewReaderSize(&bounded{from, maxUnpacked}, 64<<10)
-		head, _ = br.Peek(headBytes)
-	}
-	for _, f := range refused {
-		if len(head) > f.at && bytes.HasPrefix(head[f.at:], []byte(f.mark)) {
-			return nil, msg.Error{Msg: msg.M(f.known)}
+	return &colourless{lines: bufio.NewReaderSize(textfile.NewReader(content), headBytes)}, nil
+}
+
+func peek(r io.Reader) (all io.Reader, head []byte) {
+	buffered := bufio.NewReaderSize(r, headBytes)
+	head, _ = buffered.Peek(headBytes) // Reading meets an error again.
+	return buffered, head
+}
+
+// endsLinesWithCR matches a text of several lines that has no LF.
+var endsLinesWithCR = regexp.MustCompile(`^[^\n\x00]*\r[^\r\n\x00][^\n\x00]*$`)
+
+// checkText returns why a file with this beginning is not read as a log.
+func checkText(head []byte) error {
+	for magic, id := range refused {
+		if bytes.HasPrefix(head, []byte(magic)) {
+			return msg.Error{Msg: msg.M(id)}
 		}
 	}
-	br = bufio.NewReaderSize(DecodeUTF16(br), lookBytes)
-	if head, _ = br.Peek(lookBytes); bytes.IndexByte(head, '\n') < 0 && bytes.IndexByte(head, '\r') >= 0 {
-		return &colourless{from: &oldLines{br}}, nil
+	switch format, _ := backupfile.FindFormat(head); {
+	case format.Name == backupfile.Tar:
+		return msg.Error{Msg: msg.M("explain.file.tar")}
+	case format.Name == backupfile.Zip:
+		return msg.Error{Msg: msg.M("explain.file.zip")}
+	case bytes.IndexByte(head, '\n') < 0 && endsLinesWithCR.Match(head):
+		return msg.Error{Msg: msg.M("explain.file.cr")}
 	}
-	return &colourless{from: br}, nil
+	return textfile.CheckEncoding(head)
 }
 
 // lasting does not ask again behind the end: a terminal would go on, and wait for a second Ctrl-D.
@@ -85,22 +80,6 @@ func (l *lasting) Read(p []byte) (n int, err error) {
 		n, l.err = l.from.Read(p)
 	}
 	return n, l.err
-}
-
-// lookBytes is how much of a text tells how its lines end.
-const lookBytes = 64 << 10
-
-// oldLines reads lines that end as those of old Macs did, and as some spreadsheets still save them.
-type oldLines struct{ io.Reader }
-
-func (r *oldLines) Read(p []byte) (int, error) {
-	n, err := r.Reader.Read(p)
-	for i, c := range p[:n] {
-		if c == '\r' {
-			p[i] = '\n'
-		}
-	}
-	return n, err //nolint:wrapcheck // it is the reader's own
 }
 
 // damaged says that a packed file cannot be unpacked.

@@ -2,55 +2,51 @@
 package textfile
 
 import (
-	"bufio"
 	"bytes"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
+
+	"github.com/novatui/novatui/assets/msg"
 )
 
-const byteOrderMark = "\ufeff"
-
-// NewReader converts UTF-16 to UTF-8 and drops a byte order mark. Anything else passes unchanged.
+// NewReader converts UTF-16 with a byte order mark to UTF-8, and drops the mark. Anything else passes unchanged.
 func NewReader(r io.Reader) io.Reader {
-	br := bufio.NewReader(r)
-	head, _ := br.Peek(4) // A read error comes again with the first Read.
-	if order, ok := detectUTF16(head); ok {
-		return transform.NewReader(br, unicode.UTF16(order, unicode.UseBOM).NewDecoder())
-	}
-	if bytes.HasPrefix(head, []byte(byteOrderMark)) {
-		_, _ = br.Discard(len(byteOrderMark)) // It is in the buffer.
-	}
-	return br
+	return transform.NewReader(r, unicode.BOMOverride(transform.Nop))
 }
 
-// detectUTF16 recognises UTF-16 by its byte order mark, or by two ASCII characters where iconv wrote no mark.
-func detectUTF16(head []byte) (order unicode.Endianness, ok bool) {
-	ascii := func(low, high byte) bool { return high == 0 && low >= '\t' && low < utf8.RuneSelf }
-	switch {
-	case bytes.HasPrefix(head, []byte("\xff\xfe")), len(head) == 4 && ascii(head[0], head[1]) && ascii(head[2], head[3]):
-		return unicode.LittleEndian, true
-	case bytes.HasPrefix(head, []byte("\xfe\xff")), len(head) == 4 && ascii(head[1], head[0]) && ascii(head[3], head[2]):
-		return unicode.BigEndian, true
-	}
-	return order, false
-}
+var lineEnds = strings.NewReplacer("\r\n", "\n", "\r", "\n")
 
 // Decode returns the content of a file as UTF-8 with LF line endings and no byte order mark. Bytes of a legacy
 // encoding stay as they are; FindInvalidLine finds them.
 func Decode(data []byte) []byte {
 	text, _ := io.ReadAll(NewReader(bytes.NewReader(data))) // The decoder replaces what is malformed, and memory does not fail.
-	for bytes.HasPrefix(text, []byte(byteOrderMark)) {      // Each conversion may have added one.
-		text = text[len(byteOrderMark):]
+	return []byte(lineEnds.Replace(string(text)))
+}
+
+var unmarkedUTF16 = regexp.MustCompile(`^\x00?(?:[\t-~]\x00){4}`)
+
+// CheckEncoding refuses the beginning of a text in UTF-16 without a byte order mark, which would be misread.
+func CheckEncoding(head []byte) error {
+	if unmarkedUTF16.Match(head) {
+		return msg.Error{Msg: msg.M("textfile.utf-16")}
 	}
-	if !bytes.Contains(text, []byte("\n")) {
-		return bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
+	return nil
+}
+
+// Read is Decode for a file that a person has written or pasted. It removes invisible characters. Its error is a
+// msg.Error that says how to save the file.
+func Read(data []byte) ([]byte, error) {
+	text := []byte(RemoveInvisible(string(Decode(data))))
+	if bytes.HasPrefix(bytes.TrimSpace(text), []byte("```")) {
+		return nil, msg.Error{Msg: msg.M("textfile.fence")}
 	}
-	return bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
+	return text, CheckEncoding(text)
 }
 
 // FindInvalidLine returns the number of the first line that is not UTF-8, or 0.
@@ -58,19 +54,7 @@ func FindInvalidLine(text []byte) int {
 	return 1 + slices.IndexFunc(bytes.Split(text, []byte("\n")), func(line []byte) bool { return !utf8.Valid(line) })
 }
 
-// invisible replaces the characters that look like a space or like nothing.
-var invisible = strings.NewReplacer("\u00a0", " ", "\u2007", " ", "\u202f", " ", "\u200b", "", "\u2060", "", byteOrderMark, "")
+var invisible = strings.NewReplacer("\u00a0", " ", "\u2007", " ", "\u202f", " ", "\u200b", "", "\u2060", "", "\ufeff", "")
 
-// CleanPasted removes what a chat or a web page adds to a copied file: a Markdown code fence, and non-breaking and
-// zero-width spaces. Every line keeps its number.
-func CleanPasted(text []byte) []byte {
-	lines := strings.Split(invisible.Replace(string(text)), "\n")
-	first := slices.IndexFunc(lines, func(l string) bool { return strings.TrimSpace(l) != "" })
-	if first >= 0 && strings.HasPrefix(lines[first], "```") {
-		lines[first] = ""
-		if last := slices.IndexFunc(lines, func(l string) bool { return strings.TrimSpace(l) == "```" }); last >= 0 {
-			lines[last] = ""
-		}
-	}
-	return []byte(strings.Join(lines, "\n"))
-}
+// RemoveInvisible replaces the characters that look like a space or like nothing, which nobody could find in an editor.
+func RemoveInvisible(text string) string { return invisible.Replace(text) }

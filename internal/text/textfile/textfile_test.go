@@ -1,7 +1,6 @@
 package textfile
 
 import (
-	"bytes"
 	"errors"
 	"io"
 	"math/rand/v2"
@@ -11,13 +10,14 @@ import (
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
+
+	"github.com/novatui/novatui/assets/msg"
 )
 
 func TestEveryEncodingGivesTheSameText(t *testing.T) {
 	encodings := []encoding.Encoding{
 		unicode.UTF8, unicode.UTF8BOM,
 		unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
-		unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM),
 	}
 	random, letters := rand.New(rand.NewPCG(1, 2)), []rune("ab: {\n\tЖ€😀")
 	for range 50 {
@@ -53,17 +53,16 @@ func TestFindInvalidLine(t *testing.T) {
 	}
 }
 
-func FuzzDecode(f *testing.F) {
-	for _, s := range []string{"", "\xff\xfe", "\xfe\xff\x00", "\xff\xfe\x00\xd8a", "a\x00b\x00c", "\ufeff\ufeffa", "```\na\n```"} {
-		f.Add([]byte(s))
+func TestReadNamesWhatItRefuses(t *testing.T) {
+	for file, want := range map[string]string{
+		"a\x00:\x00 \x00b\x00\n\x00":      "textfile.utf-16",
+		"\x00a\x00:\x00 \x00b\x00\n":      "textfile.utf-16",
+		"\n```yaml\na: b\n```\n":          "textfile.fence",
+		"\ufeff\ufeffa:\u00a0b\u200b\r\n": "",
+	} {
+		text, err := Read([]byte(file))
+		if why, _ := errors.AsType[msg.Error](err); why.Msg.ID != want || err == nil && string(text) != "a: b\n" {
+			t.Errorf("%q: %q, %v; want %q", file, text, err, want)
+		}
 	}
-	f.Fuzz(func(t *testing.T, data []byte) {
-		text := Decode(data)
-		if len(text) > 3*len(data) || bytes.HasPrefix(text, []byte(byteOrderMark)) {
-			t.Errorf("%q became %q", data, text)
-		}
-		if clean := CleanPasted(text); bytes.Count(clean, []byte("\n")) != bytes.Count(text, []byte("\n")) {
-			t.Errorf("%q lost lines: %q", text, clean)
-		}
-	})
 }
