@@ -148,8 +148,12 @@ const commandIndent = "    "
 
 // FormatCommands returns commands below labels that say where to run them, with a blank line before each label.
 func FormatCommands(commands []etcdops.FixCommand, pr *msg.Printer) string {
+	return formatCommandGroups(etcdops.GroupCommands(commands), pr)
+}
+
+func formatCommandGroups(groups []etcdops.CommandGroup, pr *msg.Printer) string {
 	var b strings.Builder
-	for _, group := range etcdops.GroupCommands(commands) {
+	for _, group := range groups {
 		b.WriteString("\n" + remote.OneLine(pr.S(group.Label)) + "\n")
 		for _, line := range group.Lines {
 			b.WriteString(commandIndent + strings.ReplaceAll(remote.Clean(line), "\n", " ") + "\n")

@@ -65,7 +65,7 @@ type Diagnosis struct {
 	Threats     []string         `json:"threats"`
 	Members     []memberJSON     `json:"members"`
 	Nodes       []nodeJSON       `json:"nodes"`
-	Causes      []causeJSON      `json:"causes"`
+	Causes      []nodeCauseJSON  `json:"causes"`
 	Recommended recommendedJSON  `json:"recommended"`
 	Procedures  []procedureJSON  `json:"procedures"`
 	Snapshots   []snapshotOnNode `json:"snapshots"`
@@ -75,8 +75,8 @@ type Diagnosis struct {
 	Runs []Run `json:"runs,omitempty"`
 	// Unfinished are the same runs for the text, as workflows.JudgeRuns orders them.
 	Unfinished []engine.RunInfo `json:"-"`
-	// obstacles are the certain causes outside the data that are no run's own work.
-	obstacles []etcdops.CauseRef
+	// causes are Causes for the text.
+	causes []etcdops.Cause
 	// heldNodes are those on which a run keeps etcd stopped.
 	heldNodes []string
 	// backups are Snapshots and what this machine remembers having saved, for the text.
@@ -100,15 +100,6 @@ type BundleInfo struct {
 	Anonymized bool   `json:"anonymized"`
 }
 
-func listObstacles(causes []etcdops.Cause) (obstacles []etcdops.CauseRef) {
-	for _, c := range causes {
-		if c.Outside && c.IsRoot() && c.Confidence == etcdops.Certain && c.ID != "stopped-by-supervisor" {
-			obstacles = append(obstacles, c.Ref())
-		}
-	}
-	return obstacles
-}
-
 // NewDiagnosis puts facts, verdict and the assessment of the procedures together.
 func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Assessed, pr *msg.Printer) Diagnosis {
 	d := Diagnosis{
@@ -120,7 +111,7 @@ func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Asses
 		State: string(v.State), Headline: pr.S(v.Headline), Impact: pr.S(workflows.Impact(f, v)), Quorum: v.Quorum,
 		Kubernetes: v.Kubernetes, Auth: f.Auth, Usage: f.Usage, StarVault: encodeStarVault(f.StarVault, v.StarVault, pr),
 		NoWritesSince: v.NoWritesSince, Threats: translateAll(pr, v.Threats), Uninspected: encodeUninspected(f, v.Uninspected, pr),
-		Members: encodeMembers(f, v, pr), Nodes: encodeNodes(f), Causes: encodeCauses(v.Causes, pr),
+		Members: encodeMembers(f, v, pr), Nodes: encodeNodes(f), Causes: encodeNodeCauses(v.Causes, pr), causes: v.Causes,
 		Recommended: recommendedJSON{
 			Procedure: string(v.Recommended.Procedure), Nodes: v.Recommended.Nodes,
 			Why: pr.S(v.Recommended.Why), Unsafe: v.Recommended.Unsafe, Snapshot: v.Recommended.Snapshot, Recovery: v.Recommended.Recovery,
@@ -139,7 +130,6 @@ func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Asses
 			d.Datastore = string(n.Distro.Datastore)
 		}
 	}
-	d.obstacles = listObstacles(v.Causes)
 	d.withoutEtcd = d.undiagnosed && d.Datastore != ""
 	if second := pr.S(v.Second); second != "" {
 		d.Headline += "\n" + second
@@ -224,22 +214,6 @@ type nodeJSON struct {
 	Restarts  int    `json:"restarts"`
 	FreeBytes int64  `json:"free_bytes"`
 	SkewMS    int64  `json:"skew_ms"`
-}
-
-type causeJSON struct {
-	ID         string             `json:"id"`
-	Title      string             `json:"title"`
-	Node       string             `json:"node"`
-	Confidence string             `json:"confidence"`
-	Evidence   []etcdops.Evidence `json:"evidence"`
-	Why        string             `json:"why"`
-	Do         []string           `json:"do"`
-	DoNot      []string           `json:"do_not"`
-	// Commands fix the cause, in this order.
-	Commands []etcdops.FixCommand `json:"commands,omitempty"`
-	// Symptom says that this is what fails, and not why. ExplainedBy is absent for a root.
-	Symptom     bool             `json:"symptom"`
-	ExplainedBy etcdops.CauseRef `json:"explained_by,omitzero"`
 }
 
 type recommendedJSON struct {
@@ -366,22 +340,6 @@ func encodeNodes(f etcdops.Facts) []nodeJSON {
 		})
 	}
 	return nodes
-}
-
-func encodeCauses(causes []etcdops.Cause, pr *msg.Printer) []causeJSON {
-	out := make([]causeJSON, 0, len(causes))
-	for _, c := range causes {
-		j := causeJSON{
-			ID: c.ID, Title: pr.S(c.Title), Node: c.Node, Confidence: string(c.Confidence),
-			Evidence: c.Evidence, Why: pr.S(c.Why), Do: translateAll(pr, c.Do), DoNot: translateAll(pr, c.DoNot), Commands: c.Commands,
-			Symptom: c.Symptom, ExplainedBy: c.ExplainedBy,
-		}
-		if j.Evidence == nil {
-			j.Evidence = []etcdops.Evidence{}
-		}
-		out = append(out, j)
-	}
-	return out
 }
 
 func encodeGuards(findings []engine.Finding, pr *msg.Printer) []guardJSON {

@@ -40,7 +40,9 @@ func (c Console) WriteDiagnosis(d Diagnosis) error {
 	writeStarVault(&b, d.StarVault)
 	writePotentialLoss(&b, d)
 	writeUsage(&b, d.Usage, pr)
-	c.writeCauses(&b, d, pr)
+	for _, root := range c.listRoots(d) {
+		c.newCausePrinter(&b).writeCause(root)
+	}
 	writeThreats(&b, d, pr)
 	if mustFinishRunFirst(d) {
 		b.WriteString("\n" + pr.T("runs.first") + "\n" + d.formatRunCommands(pr))
@@ -357,6 +359,6 @@ func (c Console) WriteChat(f etcdops.Facts, v etcdops.Verdict, held *engine.Lock
 }
 
 // isSupersededStop reports whether a cause is the stop of a run whose place the recommended fix takes. Its advice would be to resume that run.
-func (d Diagnosis) isSupersededStop(c causeJSON) bool {
+func (d Diagnosis) isSupersededStop(c etcdops.Cause) bool {
 	return len(d.Unfinished) > 0 && d.Unfinished[0].Standing == engine.Superseded && c.ID == "stopped-by-supervisor" && slices.Contains(d.heldNodes, c.Node)
 }

@@ -9,19 +9,14 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/diagnosis/fromfiles"
-	"github.com/novatui/novatui/remote"
 )
 
 // fileReport is the text of a diagnosis from files, while it is written.
-type fileReport struct {
-	text  strings.Builder
-	pr    *msg.Printer
-	width int
-}
+type fileReport struct{ causePrinter }
 
 // WriteFileDiagnosis prints a diagnosis from files. Commands, paths and quoted lines may exceed the width.
 func WriteFileDiagnosis(w io.Writer, d fromfiles.Diagnosis, pr *msg.Printer, width int) error {
-	r := &fileReport{pr: pr.Marked(), width: width}
+	r := fileReport{causePrinter{b: new(strings.Builder), pr: pr.Marked(), width: width, isOffline: true}}
 	r.writeItems("", msg.M("files.as-of", "time", msg.Stamp(d.AsOf), "modified", d.ByFileTime), d.Headline)
 	for _, m := range d.Members {
 		r.writeMember(m)
@@ -36,13 +31,13 @@ func WriteFileDiagnosis(w io.Writer, d fromfiles.Diagnosis, pr *msg.Printer, wid
 		r.writeParagraph(msg.M("files.history", "several", len(d.Histories) > 1, "number", i+1, "members", h.Members, "newest", h.Newest))
 	}
 	advised := false
-	for i, f := range d.Findings {
-		r.writeFinding(f, i > 0 && f.IsSymptom())
-		advised = advised || slices.ContainsFunc(f.Causes[0].Do, func(do msg.Msg) bool { return do.ID == "files.do.recover" })
+	for i, g := range d.Current {
+		r.writeGroup(g, i > 0 && g.IsSymptom())
+		advised = advised || slices.ContainsFunc(g.Causes[0].Do, func(do msg.Msg) bool { return do.ID == "files.do.recover" })
 	}
-	for _, f := range d.Earlier {
-		r.writeParagraph(msg.M("files.earlier", "members", f.Members, "title", f.Episode.Describe()))
-		r.text.WriteString(formatQuotedLines(f.Causes[0].Evidence[:min(1, len(f.Causes[0].Evidence))], "  ", r.pr))
+	for _, g := range d.Earlier {
+		r.writeParagraph(msg.M("files.earlier", "members", g.Members, "title", g.Episode.Describe()))
+		r.writeFirstLine(g.Causes[0], "  ")
 	}
 	r.writeParagraph(msg.M("files.unknown.title"))
 	r.writeItems("  - ", d.Unknown...)
@@ -53,21 +48,10 @@ func WriteFileDiagnosis(w io.Writer, d fromfiles.Diagnosis, pr *msg.Printer, wid
 	if !d.Recover.Zero() && !advised {
 		r.writeParagraph(d.Recover)
 	}
-	return WriteText(w, "the diagnosis", msg.Unmarked(r.text.String()))
+	return WriteText(w, "the diagnosis", msg.Unmarked(r.b.String()))
 }
 
-func (r *fileReport) writeItems(mark string, items ...msg.Msg) {
-	for _, item := range items {
-		r.text.WriteString(WrapItem(r.pr.S(item), mark, r.width) + "\n")
-	}
-}
-
-func (r *fileReport) writeParagraph(text msg.Msg) {
-	r.text.WriteString("\n")
-	r.writeItems("", text)
-}
-
-func (r *fileReport) writeMember(m *fromfiles.Member) {
+func (r fileReport) writeMember(m *fromfiles.Member) {
 	heading := msg.M("files.member", "name", m.Name, "id", m.ID, "version", m.Version, "file", m.Data != nil && m.Data.IsSnapshot)
 	var lines []msg.Msg
 	if m.Data != nil {
@@ -108,29 +92,22 @@ func describeData(d *fromfiles.Data) (lines []msg.Msg) {
 	return lines
 }
 
-func (r *fileReport) writeFinding(f fromfiles.Finding, brief bool) {
-	c := f.Causes[0]
-	sure := msg.M("cmd.confidence." + string(c.Confidence))
-	if f.IsSymptom() {
-		sure = msg.M("explain.symptom")
-	}
-	r.writeParagraph(msg.M("files.cause", "members", f.Members, "cause", msg.M("explain.cause", "title", c.Title, "sure", sure, "id", c.ID)))
-	if brief {
-		r.text.WriteString(formatQuotedLines(slices.Concat(c.Evidence[:min(1, len(c.Evidence))], f.Unexplained), "  ", r.pr))
+// writeGroup writes the first cause of a group, and the others below it. A brief one has only its heading and its lines.
+func (r fileReport) writeGroup(g fromfiles.CauseGroup, isBrief bool) {
+	roots := listOfflineRoots(g.Causes)
+	root := roots[0]
+	root.where, root.Symptom, root.unexplained = formatPlace(r.pr, g.Members...), g.IsSymptom(), g.Unexplained
+	if isBrief {
+		r.writeHeading(root)
+		r.writeFirstLine(root.Cause, "  ")
+		r.writeLines(root.unexplained, "", "  ")
 		return
 	}
-	r.writeItems("  ", c.Why)
-	r.text.WriteString(formatQuotedLines(slices.Concat(c.Evidence, f.Unexplained), "  ", r.pr))
-	for _, related := range f.Causes[1:] {
-		r.writeItems("  ", msg.M("files.related", "title", related.Title))
-		r.text.WriteString(formatQuotedLines(related.Evidence[:min(1, len(related.Evidence))], "  ", r.pr))
+	for _, other := range roots[1:] {
+		root.related = append(root.related, other.Cause)
+		for _, follows := range other.consequences {
+			root.related = append(root.related, follows.Cause)
+		}
 	}
-	r.writeItems("  + ", c.Do...)
-	r.writeItems("  - ", c.DoNot...)
-	if len(c.Commands) > 0 {
-		r.writeItems("  ", c.CommandsOn)
-	}
-	for _, command := range c.Commands {
-		r.text.WriteString(commandIndent + remote.OneLine(command.Line) + "\n")
-	}
+	r.writeCause(root)
 }

@@ -6,7 +6,6 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
-	"github.com/novatui/novatui/etcdops/diagnosis/explain"
 	"github.com/novatui/novatui/etcdops/diagnosis/fromfiles"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 )
@@ -61,11 +60,11 @@ type fileWALJSON struct {
 }
 
 type fileCauseJSON struct {
-	explainCauseJSON
+	causeJSON
 	episodeJSON
 	Members     []string           `json:"members"`
 	Remedy      logrules.Remedy    `json:"remedy,omitempty"`
-	Related     []explainCauseJSON `json:"related,omitempty"`
+	Related     []causeJSON        `json:"related,omitempty"`
 	Unexplained []etcdops.Evidence `json:"unexplained,omitempty"`
 }
 
@@ -74,7 +73,7 @@ func NewFileDiagnosis(d fromfiles.Diagnosis, pr *msg.Printer) FileDiagnosis {
 	j := FileDiagnosis{
 		Schema: fileDiagnosisSchema, AsOf: d.AsOf.UTC(), ByFileTime: d.ByFileTime, Headline: pr.S(d.Headline),
 		Members: []fileMemberJSON{}, Histories: append([]fromfiles.History{}, d.Histories...),
-		Causes: encodeFindings(d.Findings, pr), Earlier: encodeFindings(d.Earlier, pr),
+		Causes: encodeGroups(d.Current, pr), Earlier: encodeGroups(d.Earlier, pr),
 		Etcdctl: d.Etcdctl, OtherLogs: d.OtherLogs, Unknown: translateAll(pr, d.Unknown), Skipped: translateAll(pr, d.Skipped),
 	}
 	for _, m := range d.Members {
@@ -106,12 +105,12 @@ func encodeFileMember(m *fromfiles.Member) fileMemberJSON {
 	return j
 }
 
-func encodeFindings(findings []fromfiles.Finding, pr *msg.Printer) []fileCauseJSON {
+func encodeGroups(groups []fromfiles.CauseGroup, pr *msg.Printer) []fileCauseJSON {
 	list := []fileCauseJSON{}
-	for _, f := range findings {
-		causes := NewExplanation(explain.Answer{Causes: f.Causes}, pr).Causes
-		causes[0].Symptom = f.IsSymptom()
-		list = append(list, fileCauseJSON{causes[0], encodeEpisode(f.Episode), append([]string{}, f.Members...), f.Remedy, causes[1:], f.Unexplained})
+	for _, g := range groups {
+		causes := encodeCauses(g.Causes, pr)
+		causes[0].Symptom = g.IsSymptom()
+		list = append(list, fileCauseJSON{causes[0], encodeEpisode(g.Episode), append([]string{}, g.Members...), g.Remedy, causes[1:], g.Unexplained})
 	}
 	return list
 }

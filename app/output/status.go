@@ -1,7 +1,6 @@
 package output
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -39,7 +38,7 @@ func (c Console) WriteStatus(d Diagnosis) error {
 	_, second, _ := strings.Cut(d.Headline, "\n")
 	var status string
 	for level := withReason; level >= withWarnings; level-- {
-		if status = head + formatCauses(causes, level, second, pr) + formatNotes(d, pr); strings.Count(status, "\n") <= statusHeight {
+		if status = head + c.formatCauses(causes, level, second) + formatNotes(d, pr); strings.Count(status, "\n") <= statusHeight {
 			break
 		}
 	}
@@ -58,17 +57,17 @@ func (c Console) WriteNextStep(d Diagnosis) error {
 	command := c.chooseCommand(d)
 	var problems strings.Builder
 	writeProblems(&problems, Diagnosis{Nodes: d.Nodes})
-	text := c.formatAnswer(d, command, pr) + problems.String() + formatCauses(c.listCauses(d, command), withEvidence, "", pr)
+	text := c.formatAnswer(d, command, pr) + problems.String() + c.formatCauses(c.listCauses(d, command), withEvidence, "")
 	return WriteText(c.Stdout, "the next step", msg.Unmarked(text))
 }
 
 // listCauses returns the root causes that a status shows beside its command.
 func (c Console) listCauses(d Diagnosis, command string) []sharedCause {
-	causes := mergeRoots(c.listRoots(d), func(node string) bool {
+	causes := mergeRoots(c.listRoots(d), c.Printer, func(node string) bool {
 		isFixed := node == "" || slices.Contains(d.Recommended.Nodes, node) || workflows.ScopeOf(nodeops.Procedure(d.Recommended.Procedure)) == workflows.AllNodes
 		return command != "" && isFixed
 	})
-	return slices.DeleteFunc(causes, func(c sharedCause) bool { return d.isLeftToRun(c.causeJSON) })
+	return slices.DeleteFunc(causes, func(c sharedCause) bool { return d.isLeftToRun(c.Cause) })
 }
 
 // isHeldByRun reports whether the state may be the work of a run, and so is no ground for another fix.
@@ -78,9 +77,14 @@ func isHeldByRun(d Diagnosis) bool {
 
 // isLeftToRun reports whether the advice for a cause may forbid what an unfinished run is about to do. After a failure,
 // the operator has to see the causes outside the data, which a resume would meet again.
-func (d Diagnosis) isLeftToRun(c causeJSON) bool {
+func (d Diagnosis) isLeftToRun(c etcdops.Cause) bool {
 	hasFailed := mustFinishRunFirst(d) && d.Unfinished[0].HasFailed()
-	return isHeldByRun(d) && !(hasFailed && slices.Contains(d.obstacles, etcdops.CauseRef{ID: c.ID, Node: c.Node}))
+	return isHeldByRun(d) && !(hasFailed && isObstacle(c))
+}
+
+// isObstacle reports whether a cause is certain, lies outside the data, and is no run's own work.
+func isObstacle(c etcdops.Cause) bool {
+	return c.Outside && c.IsRoot() && c.Confidence == etcdops.Certain && c.ID != "stopped-by-supervisor"
 }
 
 // chooseCommand returns the command that carries out the recommendation; empty if there is none.
@@ -110,7 +114,7 @@ func (c Console) formatAnswer(d Diagnosis, command string, pr *msg.Printer) stri
 		answer := Wrap(state, "", Width) + "\n" + strings.TrimRight(b.String(), "\n") + "\n"
 		if mustFinishRunFirst(d) {
 			advice := "cmd.status.run-first"
-			if d.Unfinished[0].HasFailed() && len(d.obstacles) > 0 {
+			if d.Unfinished[0].HasFailed() && slices.ContainsFunc(d.causes, isObstacle) {
 				advice = "runs.obstacles-first"
 			}
 			answer += Wrap(pr.T(advice), "", Width) + "\n" + d.formatRunCommands(pr)
@@ -174,27 +178,29 @@ func formatNotes(d Diagnosis, pr *msg.Printer) string {
 
 // sharedCause is a root cause, with all the nodes that have it.
 type sharedCause struct {
-	causeJSON
+	etcdops.Cause
 	nodes []string
 	// isByHand means that it is left to the operator, who needs all of its advice.
 	isByHand bool
 }
 
 // mergeRoots returns equal causes once, with the evidence of the first node.
-func mergeRoots(roots []rootCause, isDealtWith func(node string) bool) []sharedCause {
+func mergeRoots(roots []rootCause, pr *msg.Printer, isDealtWith func(node string) bool) []sharedCause {
 	var merged []sharedCause
 	for _, c := range roots {
-		at := slices.IndexFunc(merged, func(m sharedCause) bool { return m.ID == c.ID && m.Title == c.Title && m.Confidence == c.Confidence })
+		at := slices.IndexFunc(merged, func(m sharedCause) bool {
+			return m.ID == c.ID && pr.S(m.Title) == pr.S(c.Title) && m.Confidence == c.Confidence
+		})
 		if at < 0 {
-			merged = append(merged, sharedCause{c.causeJSON, []string{c.Node}, !isDealtWith(c.Node)})
+			merged = append(merged, sharedCause{c.Cause, []string{c.Node}, !isDealtWith(c.Node)})
 			continue
 		}
 		m := &merged[at]
 		if !slices.Contains(m.nodes, c.Node) {
 			m.nodes = append(m.nodes, c.Node)
 		}
-		if m.Why != c.Why { // It would be true of one node only.
-			m.Why = ""
+		if pr.S(m.Why) != pr.S(c.Why) { // It would be true of one node only.
+			m.Why = msg.Msg{}
 		}
 		m.Do, m.DoNot, m.Commands = slices.Concat(m.Do, c.Do), slices.Concat(m.DoNot, c.DoNot), slices.Concat(m.Commands, c.Commands)
 	}
@@ -202,37 +208,37 @@ func mergeRoots(roots []rootCause, isDealtWith func(node string) bool) []sharedC
 }
 
 // formatCauses leaves out a first cause that would only repeat second, the line below the headline.
-func formatCauses(causes []sharedCause, level detail, second string, pr *msg.Printer) string {
+func (c Console) formatCauses(causes []sharedCause, level detail, second string) string {
 	var b strings.Builder
-	for i, c := range causes {
-		details := c.formatDetails(level, pr)
-		isNamed := second != "" && (len(c.nodes) == 1 || !slices.ContainsFunc(c.nodes, func(node string) bool { return !strings.Contains(second, node) }))
-		if i == 0 && details == "" && isNamed {
+	for i, cause := range causes {
+		var details strings.Builder
+		p := c.newCausePrinter(&details)
+		cause.writeDetails(p, level)
+		isNamed := second != "" && (len(cause.nodes) == 1 || !slices.ContainsFunc(cause.nodes, func(node string) bool { return !strings.Contains(second, node) }))
+		if i == 0 && details.Len() == 0 && isNamed {
 			continue
 		}
-		if b.Len() == 0 || level == withReason || c.isByHand {
+		if b.Len() == 0 || level == withReason || cause.isByHand {
 			b.WriteString("\n")
 		}
-		where := cmp.Or(strings.Join(c.nodes, ", "), pr.T("cmd.diagnose.cluster"))
-		b.WriteString(Wrap(pr.T("cmd.status.cause", "where", where, "title", cmp.Or(c.Title, c.ID), "confidence", c.formatConfidence(pr)), "", Width) + "\n" + details)
+		head := p.pr.T("cmd.status.cause", "where", formatPlace(p.pr, cause.nodes...), "title", p.formatTitle(cause.Cause), "confidence", p.formatConfidence(cause.Cause))
+		b.WriteString(Wrap(head, "", Width) + "\n" + details.String())
 	}
 	return b.String()
 }
 
-// formatDetails returns the lines below a cause's heading.
-func (c sharedCause) formatDetails(level detail, pr *msg.Printer) string {
-	var b strings.Builder
-	if (level == withReason || c.isByHand) && c.Why != "" {
-		b.WriteString(Wrap(c.Why, "  ", Width) + "\n")
+// writeDetails writes the lines below a cause's heading.
+func (c sharedCause) writeDetails(p causePrinter, level detail) {
+	if level == withReason || c.isByHand {
+		p.writeWhy(c.Cause)
 	}
 	if c.isByHand {
-		writeEvidence(&b, c.causeJSON, pr)
-		c.writeAdvice(&b, pr)
-		return b.String()
+		p.writeEvidence(c.Cause)
+		p.writeFix(c.Fix)
+		return
 	}
 	if level >= withEvidence && len(c.Evidence) > 0 {
-		b.WriteString(text.Cut("  | "+formatEvidence(c.Evidence[0], c.Node, pr), Width) + "\n")
+		p.b.WriteString(text.Cut("  | "+p.formatLine(c.Evidence[0], c.Node), Width) + "\n")
 	}
-	writeItems(&b, c.DoNot, "  - ")
-	return b.String()
+	p.writeItems("  - ", c.DoNot...)
 }

@@ -57,7 +57,7 @@ func TestCommandsOfADiagnosisCanBePasted(t *testing.T) {
 		p.term.origin.Nodes = "root@kube1"
 		var out bytes.Buffer
 		p.term.stdout = &out
-		if err := p.term.console().WriteDiagnosis(output.Diagnosis{Causes: output.NewDiagnosis(f, v, nil, p.term.advicePrinter()).Causes}); err != nil {
+		if err := p.term.console().WriteDiagnosis(output.NewDiagnosis(f, v, nil, p.term.advicePrinter())); err != nil {
 			t.Fatal(err)
 		}
 		lines := strings.Split(out.String(), "\n")

@@ -32,9 +32,6 @@ cmd.col.revision: "REVISION"
 cmd.col.db: "DB SIZE"
 cmd.col.hash: "HASH"
 
-cmd.confidence.certain: "certain"
-cmd.confidence.likely: "likely"
-cmd.confidence.possible: "possible"
 
 cmd.procedure.none: "nothing"
 
@@ -52,8 +49,8 @@ cmd.guard.override: "To override: --override {{.flag}}"
 
 cmd.diagnose.held: "Make no manual changes during this run: it may be the cause of these findings."
 cmd.diagnose.cluster: "cluster"
-cmd.diagnose.cause: "{{.where}}: {{.title}} ({{.confidence}}, {{.id}})"
-cmd.diagnose.consequence: "{{.where}}: {{.title}} ({{.id}})"
+cmd.diagnose.cause: "{{with .where}}{{.}}: {{end}}{{.title}} ({{.confidence}}, {{.id}})"
+cmd.diagnose.consequence: "{{with .where}}{{.}}: {{end}}{{.title}} ({{.id}})"
 cmd.diagnose.more:
   one: "… and {{.n}} more line (-o json shows all)"
   other: "… and {{.n}} more lines (-o json shows all)"

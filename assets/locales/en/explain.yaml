@@ -37,7 +37,6 @@ explain.why.quorum-not-known: "etcd cannot use this member's data, and it is unk
 explain.why.which-cluster: "Two clusters are talking to each other, and it is unclear which is the right one. Compare the cluster IDs on all nodes."
 explain.why.quorum-not-seen: "Quorum appears to be lost, but the number of members down is unknown (--members, --down)."
 explain.why.bring-back: "Quorum is lost: {{.down}} of {{.members}} down. The cause is unknown, and there is no sign of data loss. First snapshot every member that still responds, then bring the others back."
-explain.cause: "{{.title}} ({{.sure}}, {{.id}})"
 explain.behind: "Underlying or related:"
 explain.again:
   one: "[{{.n}} time, last at line {{.line}}]"
@@ -61,8 +60,6 @@ explain.file.export-large: "an exported table or JSON document of more than {{.m
 explain.file.reversed-large: "sorted newest first and more than {{.most}} MiB. Reverse it: `tac {{.file}} | novatui explain`"
 textfile.utf-16: "the text is in UTF-16 without a byte order mark. Save it as UTF-8"
 textfile.fence: "the text begins with a Markdown code fence. Delete the lines with the three backticks"
-explain.symptom: "symptom"
-explain.leads-to: "→ {{.title}} ({{.id}})"
 explain.unexplained: "Fatal lines that no rule explains:"
 explain.owner-node: "the node that presented the certificate"
 explain.why.no-quorum: "The cluster appears to have no quorum, and a member cannot be rejoined without it. Bring the other members back first."

@@ -16,7 +16,6 @@ files.status: "Endpoint status: {{if .leader}}leader, {{end}}index {{.index}}, t
 files.health: "Health check: {{if .healthy}}passed{{else}}failed{{end}}{{if .error}} ({{.error}}){{end}}"
 files.etcdctl: "Output of etcdctl: {{.files}}"
 files.history: "{{if .several}}History {{.number}}{{else}}One history{{end}}: {{.members}}. Newest WAL that was read: {{.newest}}."
-files.cause: "{{if .members}}{{.members}}{{else}}Cluster{{end}}: {{.cause}}"
 files.related: "Related: {{.title}}"
 files.earlier: "Earlier{{with .members}} in the log of {{.}}{{end}}, and over: {{.title}}"
 files.why.db-corrupt: "The database file fails the integrity check."

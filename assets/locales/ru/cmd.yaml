@@ -32,9 +32,6 @@ cmd.col.revision: "РЕВИЗИЯ"
 cmd.col.db: "РАЗМЕР БД"
 cmd.col.hash: "ХЕШ"
 
-cmd.confidence.certain: "точно"
-cmd.confidence.likely: "вероятно"
-cmd.confidence.possible: "возможно"
 
 cmd.procedure.none: "ничего не менять"
 
@@ -52,8 +49,8 @@ cmd.guard.override: "Чтобы обойти: --override {{.flag}}"
 
 cmd.diagnose.held: "Пока идёт операция, ничего не меняйте вручную: найденные проблемы могут быть вызваны ею."
 cmd.diagnose.cluster: "весь кластер"
-cmd.diagnose.cause: "{{.where}}: {{.title}} ({{.confidence}}, {{.id}})"
-cmd.diagnose.consequence: "{{.where}}: {{.title}} ({{.id}})"
+cmd.diagnose.cause: "{{with .where}}{{.}}: {{end}}{{.title}} ({{.confidence}}, {{.id}})"
+cmd.diagnose.consequence: "{{with .where}}{{.}}: {{end}}{{.title}} ({{.id}})"
 cmd.diagnose.more:
   one: "… и ещё {{.n}} строка (все — в -o json)"
   few: "… и ещё {{.n}} строки (все — в -o json)"

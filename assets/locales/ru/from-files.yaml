@@ -16,7 +16,6 @@ files.status: "Статус: {{if .leader}}лидер, {{end}}индекс {{.in
 files.health: "Проверка исправности: {{if .healthy}}пройдена{{else}}не пройдена{{end}}{{if .error}} ({{.error}}){{end}}"
 files.etcdctl: "Вывод etcdctl: {{.files}}"
 files.history: "{{if .several}}История {{.number}}{{else}}Одна история{{end}}: {{.members}}. Самый новый из прочитанных WAL: {{.newest}}."
-files.cause: "{{if .members}}{{.members}}{{else}}Кластер{{end}}: {{.cause}}"
 files.related: "Связано с этим: {{.title}}"
 files.earlier: "Ранее{{with .members}} в логе {{.}}{{end}}, уже закончилось: {{.title}}"
 files.why.db-corrupt: "Файл базы не проходит проверку целостности."

@@ -257,7 +257,7 @@ func (r *reader) judgeFiles(m *Member, set collected.Set) {
 		if m.Data.IsSnapshot {
 			c.Do, c.DoNot = nil, nil
 		}
-		r.Findings = addFinding(r.Findings, Finding{Members: []string{m.Name}, Causes: []etcdops.Cause{c}, Remedy: logrules.UnsafeToAct})
+		r.Current = addGroup(r.Current, CauseGroup{Members: []string{m.Name}, Causes: []etcdops.Cause{c}, Remedy: logrules.UnsafeToAct})
 	}
 	d := m.Data
 	if d.Database != nil && !d.IsIntact() {
@@ -308,7 +308,7 @@ func (r *reader) judgeHistories() {
 			Title: msg.M("files.histories.title"), Why: msg.M("files.histories.why"),
 			Do: []msg.Msg{msg.M("files.histories.do")}, DoNot: []msg.Msg{msg.M("diagnosis.dont.destroy-on-suspicion")},
 		}
-		r.Findings = append(r.Findings, Finding{Causes: []etcdops.Cause{c}, Remedy: logrules.UnsafeToAct})
+		r.Current = append(r.Current, CauseGroup{Causes: []etcdops.Cause{c}, Remedy: logrules.UnsafeToAct})
 	}
 }
 

@@ -105,19 +105,19 @@ func (r *reader) addAlarms(alarms []string, source etcdops.EvidenceSource, file 
 	for _, alarm := range slices.Compact(slices.Sorted(slices.Values(alarms[:min(len(alarms), maxMembers)]))) {
 		if f, found := r.explainTools([]toolText{{file, "alarm:" + alarm}}); found {
 			f.Causes[0].Evidence = []etcdops.Evidence{{Source: source, File: file, Text: "alarm " + alarm}}
-			r.Findings = addFinding(r.Findings, f)
+			r.Current = addGroup(r.Current, f)
 		}
 	}
 }
 
-func (r *reader) explainTools(texts []toolText) (Finding, bool) {
+func (r *reader) explainTools(texts []toolText) (CauseGroup, bool) {
 	in := explain.Input{Members: explain.Unknown, Down: explain.Unknown}
 	for _, t := range texts {
 		in.Etcdctl = append(in.Etcdctl, explain.Text{Name: t.name, R: strings.NewReader(t.text)})
 	}
 	answer, err := explain.Texts(in)
 	r.noteFailure("etcdctl", err)
-	f, found := makeFinding(answer)
+	f, found := makeGroup(answer)
 	if found && len(texts) > 0 {
 		fitCommands(&f.Causes[0], texts[0].name)
 	}
@@ -129,7 +129,7 @@ func (r *reader) judgeTools() {
 	// One endpoint's timeout is no sign of a lost quorum while another commits a proposal.
 	commits := slices.ContainsFunc(r.Members, func(m *Member) bool { return m.Health != nil && m.Health.Healthy })
 	if found && (!commits || !f.IsSymptom()) {
-		r.Findings = addFinding(r.Findings, f)
+		r.Current = addGroup(r.Current, f)
 	}
 }
 

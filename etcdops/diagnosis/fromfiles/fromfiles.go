@@ -26,10 +26,10 @@ type Diagnosis struct {
 	Members []*Member
 	// Histories begin with the one that lineage takes for the current one.
 	Histories []History
-	// Findings begin with the most important one.
-	Findings []Finding
+	// Current are the causes that hold at the end of the files, the most important one first.
+	Current []CauseGroup
 	// Earlier are the faults that are over.
-	Earlier []Finding
+	Earlier []CauseGroup
 	// Etcdctl names the files with its output, and OtherLogs those with the logs of other programs than etcd.
 	Etcdctl, OtherLogs []string
 	Unknown, Skipped   []msg.Msg
@@ -55,8 +55,8 @@ type Member struct {
 // IsUnmatched reports whether m is only data, which may be that of another listed member. The WAL alone has the member ID.
 func (m *Member) IsUnmatched() bool { return m.Data != nil && m.ID == "" }
 
-// Finding is a cause, followed by those that are related to it. Only the first has advice.
-type Finding struct {
+// CauseGroup is a cause, followed by those that the same files show with it. Only the first has a fix.
+type CauseGroup struct {
 	// Members is empty for a cause of the entire cluster.
 	Members []string
 	Causes  []etcdops.Cause
@@ -107,8 +107,8 @@ func Diagnose(ctx context.Context, set collected.Set) (Diagnosis, error) {
 	if r.AsOf.IsZero() {
 		r.AsOf, r.ByFileTime = r.modified, true
 	}
-	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return slices.Compare(a.rank(), b.rank()) })
-	r.Earlier = slices.DeleteFunc(r.Earlier, func(old Finding) bool { return slices.ContainsFunc(r.Findings, old.hasSameCause) })
+	slices.SortStableFunc(r.Current, func(a, b CauseGroup) int { return slices.Compare(a.rank(), b.rank()) })
+	r.Earlier = slices.DeleteFunc(r.Earlier, func(old CauseGroup) bool { return slices.ContainsFunc(r.Current, old.hasSameCause) })
 	r.Headline = r.chooseHeadline()
 	r.listUnknown()
 	return r.Diagnosis, nil
@@ -167,53 +167,53 @@ func (r *reader) listNames(matches func(*Member) bool) (names []string) {
 	return names
 }
 
-// IsSymptom reports whether the finding shows what fails and not why, as a member's complaints about its peers do.
-func (f Finding) IsSymptom() bool {
-	return f.Causes[0].Symptom || slices.Contains([]string{"peer-down", "quorum-lost", "unknown"}, f.Causes[0].ID)
+// IsSymptom reports whether the group shows what fails and not why, as a member's complaints about its peers do.
+func (g CauseGroup) IsSymptom() bool {
+	return g.Causes[0].Symptom || slices.Contains([]string{"peer-down", "quorum-lost", "unknown"}, g.Causes[0].ID)
 }
 
-func (f Finding) rank() []int {
-	c, order := f.Causes[0], 0
+func (g CauseGroup) rank() []int {
+	c, order := g.Causes[0], 0
 	switch {
-	case f.IsSymptom() && (c.ID == "peer-down" || c.ID == "quorum-lost" || c.ID == "slow-disk"):
+	case g.IsSymptom() && (c.ID == "peer-down" || c.ID == "quorum-lost" || c.ID == "slow-disk"):
 		order = 3
 	case c.ID == "slow-disk", c.ID == "network-partition": // Working members log these beside one that has exited.
 		order = 2
-	case f.IsSymptom():
+	case g.IsSymptom():
 		order = 1
 	}
 	return []int{order, -c.Confidence.Weight(), logrules.Known().Rank(c.ID)}
 }
 
-func (f Finding) hasSameCause(other Finding) bool {
-	return f.Causes[0].ID == other.Causes[0].ID && f.Causes[0].Title.ID == other.Causes[0].Title.ID
+func (g CauseGroup) hasSameCause(other CauseGroup) bool {
+	return g.Causes[0].ID == other.Causes[0].ID && g.Causes[0].Title.ID == other.Causes[0].Title.ID
 }
 
-// addFinding joins findings of one cause, unless they are of different members and need different fixes.
-func addFinding(list []Finding, f Finding) []Finding {
+// addGroup joins groups of one cause, unless they are of different members and need different fixes.
+func addGroup(list []CauseGroup, g CauseGroup) []CauseGroup {
 	for i, old := range list {
-		isNew := len(f.Members) > 0 && len(old.Members) > 0 && !slices.Contains(old.Members, f.Members[0])
-		if !old.hasSameCause(f) || isNew && old.Remedy != f.Remedy {
+		isNew := len(g.Members) > 0 && len(old.Members) > 0 && !slices.Contains(old.Members, g.Members[0])
+		if !old.hasSameCause(g) || isNew && old.Remedy != g.Remedy {
 			continue
 		}
 		if isNew {
-			list[i].Members = append(list[i].Members, f.Members...)
+			list[i].Members = append(list[i].Members, g.Members...)
 		}
-		head, added := &list[i].Causes[0], f.Causes[0]
+		head, added := &list[i].Causes[0], g.Causes[0]
 		head.Evidence = append(head.Evidence, added.Evidence[:min(1, len(added.Evidence))]...)
-		list[i].Unexplained = append(list[i].Unexplained, f.Unexplained...)
+		list[i].Unexplained = append(list[i].Unexplained, g.Unexplained...)
 		if !isNew && added.Confidence.Weight() > head.Confidence.Weight() {
 			added.Evidence = head.Evidence
-			*head, list[i].Remedy = added, f.Remedy
+			*head, list[i].Remedy = added, g.Remedy
 		}
 		return list
 	}
-	return append(list, f)
+	return append(list, g)
 }
 
 func (r *reader) chooseHeadline() msg.Msg {
-	if len(r.Findings) > 0 {
-		f := r.Findings[0]
+	if len(r.Current) > 0 {
+		f := r.Current[0]
 		return msg.M("files.headline", "symptom", f.IsSymptom(), "title", f.Causes[0].Title, "members", f.Members)
 	}
 	if names := r.listNames(func(m *Member) bool { return m.Health != nil && !m.Health.Healthy }); len(names) > 0 {

@@ -56,11 +56,11 @@ func TestFilesOfARealCluster(t *testing.T) {
 	} {
 		d, err := diagnosePaths(t, c.paths...)
 		// On a busy machine etcd takes a late answer to its probe for clock drift.
-		d.Findings = slices.DeleteFunc(d.Findings, func(f Finding) bool { return f.Causes[0].ID == "clock-skew" })
-		if err != nil || len(d.Members) != c.members || len(d.Findings) == 0 {
+		d.Current = slices.DeleteFunc(d.Current, func(f CauseGroup) bool { return f.Causes[0].ID == "clock-skew" })
+		if err != nil || len(d.Members) != c.members || len(d.Current) == 0 {
 			t.Fatalf("%v: got %+v, %v", c.paths, d, err)
 		}
-		if f := d.Findings[0]; f.Causes[0].ID != "db-corrupt" || fmt.Sprint(f.Members) != "[etcd2]" || f.Remedy != c.remedy {
+		if f := d.Current[0]; f.Causes[0].ID != "db-corrupt" || fmt.Sprint(f.Members) != "[etcd2]" || f.Remedy != c.remedy {
 			t.Errorf("%v: got %+v", c.paths, f)
 		}
 		if slices.Contains(c.paths, "data") && (len(d.Histories) != 1 || !slices.Contains(d.Histories[0].Newest, "etcd1")) {
@@ -68,18 +68,18 @@ func TestFilesOfARealCluster(t *testing.T) {
 		}
 	}
 	for _, path := range []string{"data/1/member/wal", "data/1/member/snap", "truncated.tar"} {
-		if d, err := diagnosePaths(t, path, "etcd_info"); err != nil || len(d.Findings) > 0 {
-			t.Errorf("%s: what was not copied is no fault: %+v, %v", path, d.Findings, err)
+		if d, err := diagnosePaths(t, path, "etcd_info"); err != nil || len(d.Current) > 0 {
+			t.Errorf("%s: what was not copied is no fault: %+v, %v", path, d.Current, err)
 		}
 	}
 	full := `{"level":"warn","ts":"` + time.Now().AddDate(0, 0, 1).Format(time.RFC3339) + `","local-member-id":"aa","msg":"mvcc: database space exceeded"}`
 	copied := time.Now().AddDate(0, 0, 2)
 	testkit.Must(t, os.WriteFile("other.log", []byte(full), 0o600), os.Chtimes("data/1/member/snap/db", copied, copied))
-	if d, err := diagnosePaths(t, "data/1", "other.log"); err != nil || len(d.Findings) != 1 {
+	if d, err := diagnosePaths(t, "data/1", "other.log"); err != nil || len(d.Current) != 1 {
 		t.Errorf("a late copy of a stopped member does not show that an alarm is over: got %+v, %v", d, err)
 	}
 	testkit.Must(t, os.Truncate("data/1/member/snap/db", 0))
-	if d, err := diagnosePaths(t, "data/1"); err != nil || len(d.Findings) != 1 {
+	if d, err := diagnosePaths(t, "data/1"); err != nil || len(d.Current) != 1 {
 		t.Errorf("a database of no bytes: got %+v, %v", d, err)
 	}
 }

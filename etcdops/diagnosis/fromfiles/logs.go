@@ -127,8 +127,8 @@ type otherLog struct {
 // outdatedAfter is how long before the end of all files a log must end to be that of an earlier container.
 const outdatedAfter = 10 * time.Minute
 
-// addOthers adds the findings about other programs. A collection with etcd's logs also has those of containers that have
-// exited long ago, so a file of its own counts there only if it names a cause and is recent.
+// addOthers adds the causes in the logs of other programs. A collection with etcd's logs also has those of
+// containers that have exited long ago, so a file of its own counts there only if it names a cause and is recent.
 func (r *reader) addOthers(hasEtcdLogs bool) {
 	for _, log := range r.others {
 		isOutdated := !log.end.IsZero() && r.AsOf.Sub(log.end) > outdatedAfter
@@ -141,14 +141,14 @@ func (r *reader) addOthers(hasEtcdLogs bool) {
 }
 
 func (r *reader) addAnswer(answer explain.Answer, members []string, file string, hasQuorum bool) {
-	if f, found := makeFinding(answer); found {
+	if f, found := makeGroup(answer); found {
 		f.Members = members
 		r.fitAdvice(&f, hasQuorum)
 		fitCommands(&f.Causes[0], file)
-		r.Findings = addFinding(r.Findings, f)
+		r.Current = addGroup(r.Current, f)
 	}
 	for _, e := range answer.Earlier {
-		r.Earlier = addFinding(r.Earlier, Finding{Members: slices.Clone(members), Causes: []etcdops.Cause{e.Cause}, Episode: e})
+		r.Earlier = addGroup(r.Earlier, CauseGroup{Members: slices.Clone(members), Causes: []etcdops.Cause{e.Cause}, Episode: e})
 	}
 }
 
@@ -174,10 +174,10 @@ func fitCommands(c *etcdops.Cause, file string) {
 
 // fitAdvice makes a rejoin conditional unless etcdctl has seen a quorum. explain may infer one from a single log, while a
 // majority has the same fault.
-func (r *reader) fitAdvice(f *Finding, hasQuorum bool) {
-	c := &f.Causes[0]
-	if f.Remedy == logrules.Rejoin && !hasQuorum {
-		f.Remedy, c.Do, c.Commands = logrules.UnsafeToAct, r.adviseByQuorum(), nil
+func (r *reader) fitAdvice(g *CauseGroup, hasQuorum bool) {
+	c := &g.Causes[0]
+	if g.Remedy == logrules.Rejoin && !hasQuorum {
+		g.Remedy, c.Do, c.Commands = logrules.UnsafeToAct, r.adviseByQuorum(), nil
 	}
 	if i := slices.IndexFunc(c.Do, func(do msg.Msg) bool { return do.ID == "explain.next.quorum-not-known" }); i >= 0 {
 		c.Do = slices.Replace(c.Do, i, i+1, r.adviseByQuorum()...) // It names flags of explain.
@@ -192,17 +192,17 @@ func (r *reader) adviseByQuorum() []msg.Msg {
 	return []msg.Msg{msg.M("files.do.rejoin"), msg.M("files.do.recover", "how", how)}
 }
 
-// makeFinding reports whether an answer shows a fault.
-func makeFinding(answer explain.Answer) (Finding, bool) {
+// makeGroup reports whether an answer shows a fault.
+func makeGroup(answer explain.Answer) (CauseGroup, bool) {
 	if len(answer.Causes) == 0 {
-		return Finding{}, false
+		return CauseGroup{}, false
 	}
 	dropAdvice(answer.Causes[1:]) // explain checks only the first cause's against the quorum.
-	return Finding{Causes: answer.Causes, Remedy: answer.Remedy, Unexplained: answer.Unexplained}, answer.Causes[0].ID != "healthy" && !answer.IsBlank()
+	return CauseGroup{Causes: answer.Causes, Remedy: answer.Remedy, Unexplained: answer.Unexplained}, answer.Causes[0].ID != "healthy" && !answer.IsBlank()
 }
 
 func dropAdvice(causes []etcdops.Cause) {
 	for i := range causes {
-		causes[i].Do, causes[i].DoNot, causes[i].Commands = nil, nil, nil
+		causes[i].Fix = etcdops.Fix{}
 	}
 }

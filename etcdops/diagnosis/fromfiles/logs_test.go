@@ -54,15 +54,15 @@ func TestRotatedLogsOfBrokenMembers(t *testing.T) {
 		}
 		answer, err := explain.Texts(explain.Input{Log: []explain.Text{{R: strings.NewReader(all)}}, Members: explain.Unknown, Down: explain.Unknown})
 		testkit.Must(t, err)
-		if f, found := makeFinding(answer); !found || f.Causes[0].ID != sample.Want {
+		if f, found := makeGroup(answer); !found || f.Causes[0].ID != sample.Want {
 			continue
 		}
 		d, err := diagnosePaths(t, writeFiles(t, files))
-		if err != nil || len(d.Members) != 1 || len(d.Findings) != 1 || d.Findings[0].Causes[0].ID != sample.Want || d.Findings[0].Remedy == logrules.Rejoin {
+		if err != nil || len(d.Members) != 1 || len(d.Current) != 1 || d.Current[0].Causes[0].ID != sample.Want || d.Current[0].Remedy == logrules.Rejoin {
 			t.Errorf("%s: got %v, %d members, %v", sample.Name, d.Headline, len(d.Members), err)
 			continue
 		}
-		e := d.Findings[0].Causes[0].Evidence[0]
+		e := d.Current[0].Causes[0].Evidence[0]
 		text, err := os.ReadFile(e.File)
 		testkit.Must(t, err)
 		if line := etcdlog.Sanitize(strings.Split(string(text), "\n")[e.Line-1]); !strings.HasPrefix(e.Text, strings.Fields(line)[0]) {
@@ -88,7 +88,7 @@ func TestErrorsCountUntilTheyAreOver(t *testing.T) {
 		"only connects": {serves + crash, line(30, "info", "established TCP streaming connection with remote peer"), "", 1},
 	} {
 		d, err := diagnosePaths(t, writeFiles(t, map[string]string{"etcd.log.1": c.older, "etcd.log": c.newer, "alarm_list.json": c.alarms}))
-		if err != nil || len(d.Findings) != c.causes || len(d.Members) != 1 || d.ByFileTime || d.AsOf.UTC().Hour() != 2 {
+		if err != nil || len(d.Current) != c.causes || len(d.Members) != 1 || d.ByFileTime || d.AsOf.UTC().Hour() != 2 {
 			t.Errorf("%s: got %+v, %v", name, d, err)
 		}
 	}
@@ -112,10 +112,10 @@ func TestLogsOfADumpAreToldApart(t *testing.T) {
 		for _, m := range d.Members {
 			members = append(members, m.Name+"="+m.ID)
 		}
-		if slices.Sort(members); err != nil || fmt.Sprint(members) != "[m1=a1 m2=a2 m3=]" || len(d.Findings) != 1 {
-			t.Fatalf("got %s, %+v, %v of\n%s", members, d.Findings, err, dump)
+		if slices.Sort(members); err != nil || fmt.Sprint(members) != "[m1=a1 m2=a2 m3=]" || len(d.Current) != 1 {
+			t.Fatalf("got %s, %+v, %v of\n%s", members, d.Current, err, dump)
 		}
-		f := d.Findings[0]
+		f := d.Current[0]
 		if cited := strings.Split(dump, "\n")[f.Causes[0].Evidence[0].Line-1]; f.Causes[0].ID != "db-corrupt" || f.Members[0] != "m3" || cited != fails {
 			t.Errorf("got %+v of\n%s", f, dump)
 		}
@@ -143,8 +143,8 @@ func FuzzDiagnose(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		d, _ := diagnosePaths(t, writeFiles(t, map[string]string{"a": text, "a_b_c/etcd/0.log": text, "snap/db": text}))
-		if slices.ContainsFunc(d.Findings, func(f Finding) bool { return f.Remedy == logrules.Restore }) {
-			t.Errorf("a restore is advised: %+v", d.Findings)
+		if slices.ContainsFunc(d.Current, func(f CauseGroup) bool { return f.Remedy == logrules.Restore }) {
+			t.Errorf("a restore is advised: %+v", d.Current)
 		}
 	})
 }
@@ -163,7 +163,7 @@ func TestPowerCutThatWasSurvivedIsAnEarlierError(t *testing.T) {
 			continue
 		}
 		d, err := diagnosePaths(t, writeFiles(t, map[string]string{"node.log": log}))
-		if err != nil || len(d.Findings) > 0 || len(d.Earlier) != 1 || d.Earlier[0].Causes[0].ID != "host-crash" {
+		if err != nil || len(d.Current) > 0 || len(d.Earlier) != 1 || d.Earlier[0].Causes[0].ID != "host-crash" {
 			t.Errorf("%s: got %v, %d earlier, %v", sample.ID, d.Headline, len(d.Earlier), err)
 		}
 	}
@@ -171,7 +171,7 @@ func TestPowerCutThatWasSurvivedIsAnEarlierError(t *testing.T) {
 
 func TestAlarmInAMustGatherGetsNoCommandsForKubeadm(t *testing.T) {
 	d, err := diagnosePaths(t, writeFiles(t, map[string]string{"etcd_info/alarm_list.json": `{"header":{"cluster_id":1},"alarms":[{"memberID":7,"alarm":2}]}`}))
-	if err != nil || len(d.Findings) != 1 || d.Findings[0].Remedy != logrules.UnsafeToAct || len(d.Findings[0].Causes[0].Commands) > 0 {
-		t.Errorf("got %+v, %v", d.Findings, err)
+	if err != nil || len(d.Current) != 1 || d.Current[0].Remedy != logrules.UnsafeToAct || len(d.Current[0].Causes[0].Commands) > 0 {
+		t.Errorf("got %+v, %v", d.Current, err)
 	}
 }
