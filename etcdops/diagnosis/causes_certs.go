@@ -20,13 +20,13 @@ func checkCerts(causes *causeBuilder, f etcdops.Facts, c *nodeCase) {
 			outdated = append(outdated, cert.Path)
 		}
 	}
-	faults := slices.DeleteFunc(pki.FindFaults(f, c.facts), func(fault pki.Fault) bool {
+	faults := slices.DeleteFunc(pki.FindViolations(f, c.facts), func(fault pki.Violation) bool {
 		return slices.Contains(outdated, fault.Cert.Path) && fault.Kind != pki.WrongCA
 	})
 	if len(faults) == 0 {
 		return
 	}
-	slices.SortStableFunc(faults, func(a, b pki.Fault) int { return c.weighFault(b).Weight() - c.weighFault(a).Weight() })
+	slices.SortStableFunc(faults, func(a, b pki.Violation) int { return c.weighFault(b).Weight() - c.weighFault(a).Weight() })
 	for _, fault := range faults {
 		variant, file, evidence := describeFault(fault)
 		causes.addOwnFact(c, causeCertBad, variant, c.weighFault(fault), "certs", file, evidence)
@@ -73,7 +73,7 @@ func checkValidity(causes *causeBuilder, c *nodeCase, cert nodeops.CertFacts) bo
 }
 
 // describeFault returns the variant of cert-bad for a fault, the file that is wrong, and the evidence.
-func describeFault(f pki.Fault) (variant, file string, evidence msg.Msg) {
+func describeFault(f pki.Violation) (variant, file string, evidence msg.Msg) {
 	c := f.Cert
 	switch f.Kind {
 	case pki.NoKey:
@@ -94,7 +94,7 @@ func describeFault(f pki.Fault) (variant, file string, evidence msg.Msg) {
 }
 
 // weighFault returns how sure it is that a fault keeps the member down, or will.
-func (c *nodeCase) weighFault(f pki.Fault) etcdops.Confidence {
+func (c *nodeCase) weighFault(f pki.Violation) etcdops.Confidence {
 	sure := c.blamed(f.Cert)
 	switch {
 	case pki.MayBeHarmless(c.facts, f):
@@ -148,7 +148,7 @@ func (ch repairChooser) isReissuable(c *nodeCase) bool {
 	caExpired := slices.ContainsFunc(repair.Certs, func(r pki.Reissue) bool {
 		return ch.facts.Expired(c.facts, nodeops.CertFacts{NotAfter: r.Authority.NotAfter})
 	})
-	left := slices.ContainsFunc(pki.FindFaults(ch.facts, c.facts), func(f pki.Fault) bool {
+	left := slices.ContainsFunc(pki.FindViolations(ch.facts, c.facts), func(f pki.Violation) bool {
 		return c.weighFault(f) != etcdops.Possible && !repair.Replaces(node, f.Cert.Path)
 	})
 	return repair.Changes(node) && !left && !otherCause && !caExpired && (c.healthy || c.isDataIntact()) && !ch.causes.provesBadData(node, ch.hashes)

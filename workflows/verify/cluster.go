@@ -291,7 +291,7 @@ func verifyCerts(in *planning.Input, f etcdops.Facts) Proof {
 	for _, r := range query.Renewals(in.Facts, in.Request.Nodes) {
 		n, _ := f.NodeByName(r.Node)
 		i := slices.IndexFunc(n.Certs, func(c nodeops.CertFacts) bool { return c.Path == r.Spec.Path })
-		stillWrong := r.Reissued && slices.ContainsFunc(pki.FindFaults(f, n), func(fault pki.Fault) bool { return fault.Cert.Path == r.Spec.Path })
+		stillWrong := r.Reissued && slices.ContainsFunc(pki.FindViolations(f, n), func(fault pki.Violation) bool { return fault.Cert.Path == r.Spec.Path })
 		if i < 0 || stillWrong || !n.Certs[i].NotAfter.After(r.Spec.After) {
 			if lack.Zero() {
 				lack = msg.M("proof.certs.old", "path", r.Spec.Path, "node", r.Node)

@@ -45,7 +45,7 @@ func TestIntactFileIsNotBlamedForAFlag(t *testing.T) {
 			noticed := false
 			for _, file := range pki {
 				m.Flags[i].Value = file.Path
-				for _, fault := range invariant.Check(f, true).Faults {
+				for _, fault := range invariant.Check(f, true).Culprits {
 					noticed = true
 					if fault.Path != m.Path || fault.Setting != "--"+flag.Name || fault.Kind != invariant.WrongFile || fault.Value != flag.Value {
 						t.Errorf("--%s=%s: %+v", flag.Name, file.Path, fault)
@@ -106,8 +106,8 @@ func TestFrontProxyFaultExplainsNoCrash(t *testing.T) {
 	t.Parallel()
 	nodes := newCluster(t, testkit.SEC1)[:1]
 	edit("manifests/kube-apiserver.yaml", "", "allowed-names=front", "allowed-names=back").apply(nodes[0])
-	if r := invariant.Check(probeAll(t, nodes), true); len(r.Faults) != 1 || !r.Faults[0].NonFatal {
-		t.Errorf("got %+v", r.Faults)
+	if r := invariant.Check(probeAll(t, nodes), true); len(r.Culprits) != 1 || !r.Culprits[0].NonFatal {
+		t.Errorf("got %+v", r.Culprits)
 	}
 }
 
@@ -138,7 +138,7 @@ func TestWrongServerIsShownBesideTheOthers(t *testing.T) {
 	f := probeAll(t, nodes)
 	f.ControlPlane.Nodes[0].Balancer = controlplane.Reply{URL: "https://" + wrong, Failure: controlplane.FailureRefused}
 	r := requireBlamed(t, f, "kube1 "+kube+"admin.conf")
-	if evidence := msg.New("en").S(r.Faults[0].Evidence[0]); !strings.Contains(evidence, ".conf has https://"+endpoint) {
+	if evidence := msg.New("en").S(r.Culprits[0].Evidence[0]); !strings.Contains(evidence, ".conf has https://"+endpoint) {
 		t.Errorf("the other server is not named:\n%s", evidence)
 	}
 }

@@ -12,7 +12,7 @@ import (
 
 func listCorrections(t *testing.T, own files) (all []invariant.Correction) {
 	t.Helper()
-	for _, f := range invariant.Check(newFacts([]controlplane.Node{probe(t, 0, own)}), true).Faults {
+	for _, f := range invariant.Check(newFacts([]controlplane.Node{probe(t, 0, own)}), true).Culprits {
 		if f.Correction.New != "" {
 			all = append(all, f.Correction)
 		}

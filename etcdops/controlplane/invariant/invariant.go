@@ -75,8 +75,8 @@ type violation struct {
 	replacements map[Suspect]replacement
 }
 
-// Fault is a suspect that is blamed, with the first violation that it accounts for.
-type Fault struct {
+// Culprit is a suspect that is blamed, with the first violation that it accounts for. Package planecheck makes a cause of it.
+type Culprit struct {
 	Suspect
 	Kind  Kind
 	Value string
@@ -97,7 +97,7 @@ type Fault struct {
 
 // Result is what Check has found.
 type Result struct {
-	Faults []Fault
+	Culprits []Culprit
 	// Verified lists the nodes on which every named credential was read, and compared with its counterparts.
 	Verified []string
 	// Differences are by node.
@@ -115,7 +115,7 @@ func Check(f etcdops.Facts, together bool) Result {
 			violations = append(violations, check(n)...)
 		}
 	}
-	r.Faults = c.blame(c.acquitShared(violations), r.Differences)
+	r.Culprits = c.blame(c.acquitShared(violations), r.Differences)
 	for _, n := range c.nodes {
 		if n.isVerified() {
 			r.Verified = append(r.Verified, n.Name)
@@ -192,8 +192,8 @@ func (n *node) findStart(program string) (time.Time, bool) {
 }
 
 // blame picks the suspect with the most violations, again and again, until none is left.
-func (c *cluster) blame(violations []violation, differences map[string][]etcdops.Difference) []Fault {
-	var faults []Fault
+func (c *cluster) blame(violations []violation, differences map[string][]etcdops.Difference) []Culprit {
+	var culprits []Culprit
 	for len(violations) > 0 {
 		counts := map[Suspect]int{}
 		for _, v := range violations {
@@ -213,9 +213,9 @@ func (c *cluster) blame(violations []violation, differences map[string][]etcdops
 				rest = append(rest, v)
 			}
 		}
-		faults, violations = append(faults, c.find(culprit.Node).describeFault(culprit, own)), rest
+		culprits, violations = append(culprits, c.find(culprit.Node).describeCulprit(culprit, own)), rest
 	}
-	return faults
+	return culprits
 }
 
 func countMost(v violation, counts map[Suspect]int) int {
@@ -269,10 +269,10 @@ func (n *node) findOriginal(s Suspect) string {
 	return ""
 }
 
-func (n *node) describeFault(culprit Suspect, violations []violation) Fault {
+func (n *node) describeCulprit(culprit Suspect, violations []violation) Culprit {
 	first := violations[0]
 	parties := slices.Concat(first.suspects, first.parties)
-	f := Fault{Suspect: culprit, Kind: first.kind, Value: first.value, CopyOf: n.findOriginal(culprit)}
+	f := Culprit{Suspect: culprit, Kind: first.kind, Value: first.value, CopyOf: n.findOriginal(culprit)}
 	f.NonFatal = !slices.ContainsFunc(violations, func(v violation) bool { return !v.nonFatal })
 	if r, unusual := n.findMisdirected(culprit); unusual {
 		f.Kind, f.Value, f.Other = WrongFile, n.findUsualFile(r), Suspect{Node: n.Name, Path: r.Path}

@@ -79,7 +79,7 @@ var notInName = regexp.MustCompile(`[^\w.-]+`)
 
 func listBlamed(r invariant.Result) []string {
 	var blamed []string
-	for _, f := range r.Faults {
+	for _, f := range r.Culprits {
 		blamed = append(blamed, strings.TrimSpace(f.Node+" "+f.Path+" "+f.Setting))
 	}
 	slices.Sort(blamed)
@@ -95,7 +95,7 @@ func TestOnlyTheMutationIsBlamed(t *testing.T) {
 	for i, own := range nodes {
 		intact = append(intact, probe(t, i, own))
 	}
-	if r := invariant.Check(newFacts(intact), true); len(r.Faults) > 0 || len(r.Verified) != len(nodes) || len(r.Differences) > 0 {
+	if r := invariant.Check(newFacts(intact), true); len(r.Culprits) > 0 || len(r.Verified) != len(nodes) || len(r.Differences) > 0 {
 		t.Fatalf("an intact cluster: %+v", r)
 	}
 	mutations := listFileMutations(nodes[0])
@@ -118,7 +118,7 @@ func TestOnlyTheMutationIsBlamed(t *testing.T) {
 				want  []string
 			}{{mutated, want}, {[]controlplane.Node{intact[0], mutated[1], intact[2]}, want[1:2]}, {mutated[:1], want[:1]}} {
 				if r := invariant.Check(newFacts(c.nodes), true); !slices.Equal(listBlamed(r), c.want) {
-					t.Errorf("%d nodes: blamed %q, want %q\n%+v", len(c.nodes), listBlamed(r), c.want, r.Faults)
+					t.Errorf("%d nodes: blamed %q, want %q\n%+v", len(c.nodes), listBlamed(r), c.want, r.Culprits)
 				}
 			}
 		})
@@ -130,13 +130,13 @@ func TestEllipticKeys(t *testing.T) {
 	t.Parallel()
 	for _, key := range []testkit.KeyType{testkit.SEC1, testkit.PKCS8} {
 		own := newCluster(t, key)[0]
-		if r := invariant.Check(newFacts([]controlplane.Node{probe(t, 0, own)}), true); len(r.Faults) > 0 || len(r.Verified) != 1 {
+		if r := invariant.Check(newFacts([]controlplane.Node{probe(t, 0, own)}), true); len(r.Culprits) > 0 || len(r.Verified) != 1 {
 			t.Errorf("%s, intact: %+v", key, r)
 		}
 		own[kube+"pki/apiserver.key"] = own[kube+"pki/sa.key"]
 		r := invariant.Check(newFacts([]controlplane.Node{probe(t, 0, own)}), true)
-		if len(r.Faults) != 1 || r.Faults[0].Kind != invariant.KeyMismatch || r.Faults[0].CopyOf != kube+"pki/sa.key" {
-			t.Errorf("%s, swapped: %+v", key, r.Faults)
+		if len(r.Culprits) != 1 || r.Culprits[0].Kind != invariant.KeyMismatch || r.Culprits[0].CopyOf != kube+"pki/sa.key" {
+			t.Errorf("%s, swapped: %+v", key, r.Culprits)
 		}
 	}
 }
@@ -164,8 +164,8 @@ func TestProcessThatStartedSinceOverrules(t *testing.T) {
 	n.Files[slices.IndexFunc(n.Files, func(f controlplane.File) bool { return f.State == controlplane.FileMissing })].Changed = time.Now().Add(-time.Hour)
 	for age, faults := range map[time.Duration]int{time.Second: 1, 10 * time.Minute: 0, 2 * time.Hour: 1} {
 		n.Components = []controlplane.Component{{Name: controlplane.APIServer, Running: true, AgeSeconds: int64(age.Seconds())}}
-		if r := invariant.Check(newFacts([]controlplane.Node{n}), true); len(r.Faults) != faults {
-			t.Errorf("running for %s: %+v", age, r.Faults)
+		if r := invariant.Check(newFacts([]controlplane.Node{n}), true); len(r.Culprits) != faults {
+			t.Errorf("running for %s: %+v", age, r.Culprits)
 		}
 	}
 }

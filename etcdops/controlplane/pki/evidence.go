@@ -9,33 +9,33 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
-// MayBeHarmless reports whether a fault is a name that the server certificate lacks, and no call was seen to fail for
+// MayBeHarmless reports whether a violation is a name that the server certificate lacks, and no call was seen to fail for
 // it. Clients may reach the member by another name.
-func MayBeHarmless(n nodeops.NodeFacts, f Fault) bool {
+func MayBeHarmless(n nodeops.NodeFacts, f Violation) bool {
 	said := n.Endpoint.Error
 	return f.Kind == WrongName && f.Cert.Use == "server" && (!strings.Contains(said, "x509:") || strings.Contains(said, "has expired"))
 }
 
-// listFirmFaults returns a node's faults without those that may be harmless. A server certificate that is evidently
+// listFirmViolations returns a node's violations without those that may be harmless. A server certificate that is evidently
 // another machine's stays among them: it is for another node, or has the names of a wrong peer certificate.
-func listFirmFaults(f etcdops.Facts, n nodeops.NodeFacts) []Fault {
-	all := FindFaults(f, n)
-	return slices.DeleteFunc(slices.Clone(all), func(fault Fault) bool {
-		return MayBeHarmless(n, fault) && !isForOtherNode(f, n, fault.Cert) && !slices.ContainsFunc(all, func(o Fault) bool {
-			return o.Kind == WrongName && o.Cert.Use == "peer" && hasTLSPeers(f, n) && !f.Expired(n, o.Cert) && slices.Equal(o.Cert.SANs, fault.Cert.SANs)
+func listFirmViolations(f etcdops.Facts, n nodeops.NodeFacts) []Violation {
+	all := FindViolations(f, n)
+	return slices.DeleteFunc(slices.Clone(all), func(violation Violation) bool {
+		return MayBeHarmless(n, violation) && !isForOtherNode(f, n, violation.Cert) && !slices.ContainsFunc(all, func(o Violation) bool {
+			return o.Kind == WrongName && o.Cert.Use == "peer" && hasTLSPeers(f, n) && !f.Expired(n, o.Cert) && slices.Equal(o.Cert.SANs, violation.Cert.SANs)
 		})
 	})
 }
 
-// listFaultsToRepair returns the faults that justify a new key. Every member is unhealthy once certificates have
+// listViolationsToRepair returns the violations that justify a new key. Every member is unhealthy once certificates have
 // expired, so what it has served with until then is held against no file.
-func listFaultsToRepair(f etcdops.Facts, n nodeops.NodeFacts) []Fault {
-	return slices.DeleteFunc(listFirmFaults(f, n), func(fault Fault) bool {
-		c := fault.Cert
+func listViolationsToRepair(f etcdops.Facts, n nodeops.NodeFacts) []Violation {
+	return slices.DeleteFunc(listFirmViolations(f, n), func(violation Violation) bool {
+		c := violation.Cert
 		// Without a certificate of its own etcdctl borrows the member's, which need not be made for that.
 		borrowed := !OfMember(c) && slices.ContainsFunc(n.Certs, func(o nodeops.CertFacts) bool { return OfMember(o) && !IsCA(o) && o.Path == c.Path && o.Key == c.Key })
 		unused := c.Use == "peer" && !hasTLSPeers(f, n)
-		switch fault.Kind {
+		switch violation.Kind {
 		case WrongName, WrongUsage:
 			return borrowed || unused || f.Expired(n, c)
 		case Untrusted:
@@ -60,7 +60,7 @@ func isForOtherNode(f etcdops.Facts, n nodeops.NodeFacts, c nodeops.CertFacts) b
 
 // isIssuedHere reports whether the cluster's CA signed a certificate for this node, so that its names are worth keeping.
 func (p nodePlanner) isIssuedHere(c nodeops.CertFacts) bool {
-	misnamed := slices.ContainsFunc(p.faults, func(f Fault) bool { return f.Kind == WrongName && f.Cert.Path == c.Path })
+	misnamed := slices.ContainsFunc(p.violations, func(f Violation) bool { return f.Kind == WrongName && f.Cert.Path == c.Path })
 	return isSignedBy(c, findRightCA(p.facts, p.node, c.Use)) &&
 		(CoversNode(c, listSoleNames(p.facts, p.node)) || !misnamed && !isForOtherNode(p.facts, p.node, c) && !p.isCopy(c))
 }

@@ -160,7 +160,7 @@ func TestUnusedPeerCertificateIsNotBlamed(t *testing.T) {
 		for i := range c.members {
 			f.Members = append(f.Members, nodeops.Member{Node: everyNode[i], PeerURLs: []string{c.scheme + "://" + ip(i) + ":2380"}})
 		}
-		if got := pki.FindFaults(f, f.Nodes[0]); len(got) != c.faults {
+		if got := pki.FindViolations(f, f.Nodes[0]); len(got) != c.faults {
 			t.Errorf("%+v: %d faults", c, len(got))
 		}
 	}

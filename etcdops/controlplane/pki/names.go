@@ -14,7 +14,7 @@ import (
 // DefaultValidity is kubeadm's. It applies where no peer has a certificate to follow.
 const DefaultValidity = 365 * 24 * time.Hour
 
-// model is a peer's certificate in which no fault was found.
+// model is a peer's certificate in which no violation was found.
 type model struct {
 	node nodeops.NodeFacts
 	cert nodeops.CertFacts
@@ -25,7 +25,7 @@ func (p nodePlanner) listModels(use string) []model {
 	for _, peer := range p.facts.Nodes {
 		c, ok := findCert(peer, use)
 		if ok && peer.Node != p.node.Node && c.Error == "" &&
-			!slices.ContainsFunc(listFirmFaults(p.facts, peer), func(f Fault) bool { return f.Cert.Path == c.Path }) {
+			!slices.ContainsFunc(listFirmViolations(p.facts, peer), func(f Violation) bool { return f.Cert.Path == c.Path }) {
 			models = append(models, model{peer, c})
 		}
 	}

@@ -27,7 +27,7 @@ type Restore struct {
 	From       CA
 }
 
-// Repair is what the procedure renew does about the faults of some nodes.
+// Repair is what the procedure renew does about the violations of some nodes.
 type Repair struct {
 	CAs   []Restore
 	Certs []Reissue
@@ -60,9 +60,9 @@ func PlanRepair(f etcdops.Facts, nodes []string) Repair {
 		if !current || !n.Reachable || n.Platform.Foreign() || n.Platform.Traits().Operated {
 			continue
 		}
-		r := nodePlanner{facts: f, node: n, faults: listFaultsToRepair(f, n)}.plan()
+		r := nodePlanner{facts: f, node: n, violations: listViolationsToRepair(f, n)}.plan()
 		all.CAs, all.Certs = append(all.CAs, r.CAs...), append(all.Certs, r.Certs...)
-		// A healthy member's faults must not keep its other certificates from being renewed in time.
+		// A healthy member's violations must not keep its other certificates from being renewed in time.
 		if all.Refusal.Zero() && !n.Endpoint.Healthy {
 			all.Refusal = r.Refusal
 		}
@@ -71,13 +71,13 @@ func PlanRepair(f etcdops.Facts, nodes []string) Repair {
 }
 
 type nodePlanner struct {
-	facts  etcdops.Facts
-	node   nodeops.NodeFacts
-	faults []Fault
+	facts      etcdops.Facts
+	node       nodeops.NodeFacts
+	violations []Violation
 }
 
-func (p nodePlanner) hasFault(file string) bool {
-	return slices.ContainsFunc(p.faults, func(f Fault) bool { return f.Cert.Path == file })
+func (p nodePlanner) hasViolation(file string) bool {
+	return slices.ContainsFunc(p.violations, func(f Violation) bool { return f.Cert.Path == file })
 }
 
 func (p nodePlanner) refuse(why string, c nodeops.CertFacts, args ...any) msg.Msg {
@@ -108,12 +108,12 @@ func (p nodePlanner) plan() Repair {
 // listWanted returns the files to replace, CAs first.
 func (p nodePlanner) listWanted() []nodeops.CertFacts {
 	var wanted []nodeops.CertFacts
-	for _, fault := range p.faults {
-		wanted = append(wanted, fault.Cert)
+	for _, violation := range p.violations {
+		wanted = append(wanted, violation.Cert)
 	}
 	// The usual renewal finds no signer for a certificate whose CA is not in place.
 	for _, c := range p.facts.DueCerts(p.node) {
-		if ca, _ := p.node.TrustOf(c.Use); p.hasFault(ca.Path) {
+		if ca, _ := p.node.TrustOf(c.Use); p.hasViolation(ca.Path) {
 			wanted = append(wanted, c)
 		}
 	}
@@ -126,7 +126,7 @@ func (p nodePlanner) listLostWithCA() []nodeops.CertFacts {
 	var lost []nodeops.CertFacts
 	for _, use := range []string{"api", "tool"} {
 		ca, _ := p.node.TrustOf(use)
-		if _, has := findCert(p.node, use); has || ca.Defect == "" || !p.hasFault(ca.Path) {
+		if _, has := findCert(p.node, use); has || ca.Defect == "" || !p.hasViolation(ca.Path) {
 			continue
 		}
 		for _, like := range p.listModels(use) {
@@ -149,7 +149,7 @@ func (p nodePlanner) checkPaths(c nodeops.CertFacts) msg.Msg {
 			})
 	}
 	switch {
-	case slices.ContainsFunc(p.faults, func(f Fault) bool { return f.Kind == Unreadable && f.Cert.Path == c.Path }):
+	case slices.ContainsFunc(p.violations, func(f Violation) bool { return f.Kind == Unreadable && f.Cert.Path == c.Path }):
 		return p.refuse("unreadable", c, "error", c.Error)
 	case !p.isUsualPath(c) || !IsCA(c) && c.Key == "":
 		return p.refuse("path", c, "key", c.Key)

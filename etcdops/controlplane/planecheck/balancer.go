@@ -16,7 +16,7 @@ import (
 func (n *node) mayFailClients() bool {
 	_, installed := n.Manifest(controlplane.APIServer)
 	return !n.host.Reachable || (installed || n.hasAPIServer()) && !n.serves() ||
-		slices.ContainsFunc(n.listFaults(), func(f invariant.Fault) bool { return slices.Contains(f.Readers, controlplane.APIServer) })
+		slices.ContainsFunc(n.listCulprits(), func(f invariant.Culprit) bool { return slices.Contains(f.Readers, controlplane.APIServer) })
 }
 
 // checkBalancer reports an endpoint that fails although the node's own API server serves.

@@ -42,7 +42,7 @@ func (n *node) recordAPIServerState() (controlplane.Reply, bool) {
 	case failed:
 		n.layers[etcdops.LayerAPIServer] = etcdops.ClaimFailing
 	// With a certificate of another CA, it serves only the node's own clients, which have that CA too.
-	case n.serves() && !slices.ContainsFunc(n.listFaults(), func(f invariant.Fault) bool {
+	case n.serves() && !slices.ContainsFunc(n.listCulprits(), func(f invariant.Culprit) bool {
 		return f.Kind == invariant.Untrusted && f.Path == n.pkiPath(servingLeaf+".crt")
 	}):
 		n.layers[etcdops.LayerAPIServer] = etcdops.ClaimWorking
@@ -121,7 +121,7 @@ func (n componentCheck) checkEtcdServers() bool {
 	urls, dials := n.EtcdServers(), n.Details.EtcdDials
 	unreachable := len(urls) > 0 && len(dials) == len(urls) && !n.cluster.operated() && n.layers[etcdops.LayerEtcd] != etcdops.ClaimFailing &&
 		!slices.ContainsFunc(urls, func(url string) bool { return n.findMemberAt(url) != nil })
-	if !unreachable && !slices.ContainsFunc(n.listFaults(), blamesEtcdServers) {
+	if !unreachable && !slices.ContainsFunc(n.listCulprits(), blamesEtcdServers) {
 		return false
 	}
 	right := n.listRightEtcdServers()

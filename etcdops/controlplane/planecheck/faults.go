@@ -25,9 +25,9 @@ var faultIDs = map[invariant.Kind]string{
 	invariant.NotCA: "credential-wrong",
 }
 
-// listFaults returns the faults on the node.
-func (n *node) listFaults() []invariant.Fault {
-	return slices.DeleteFunc(slices.Clone(n.cluster.invariants.Faults), func(f invariant.Fault) bool { return f.Node != n.Name })
+// listCulprits returns the culprits on the node.
+func (n *node) listCulprits() []invariant.Culprit {
+	return slices.DeleteFunc(slices.Clone(n.cluster.invariants.Culprits), func(f invariant.Culprit) bool { return f.Node != n.Name })
 }
 
 // faultCheck turns the violated invariants into causes.
@@ -35,13 +35,13 @@ type faultCheck struct{ *node }
 
 // checkFaults reports the files and settings that violate an invariant.
 func (n faultCheck) checkFaults() {
-	for _, fault := range n.listFaults() {
+	for _, culprit := range n.listCulprits() {
 		// A misspelt flag leaves its setting at the default, which then disagrees with the others.
-		followsTypo := fault.Setting != "" && slices.ContainsFunc(n.causes, func(f etcdops.Cause) bool {
-			return f.ID == "unknown-flag" && slices.Equal(f.Stops, fault.Readers)
+		followsTypo := culprit.Setting != "" && slices.ContainsFunc(n.causes, func(f etcdops.Cause) bool {
+			return f.ID == "unknown-flag" && slices.Equal(f.Stops, culprit.Readers)
 		})
-		if !followsTypo && !blamesEtcdServers(fault) {
-			n.reportFault(fault)
+		if !followsTypo && !blamesEtcdServers(culprit) {
+			n.reportFault(culprit)
 		}
 	}
 }
@@ -60,11 +60,11 @@ func (n manifestCheck) adoptUnmountedData() {
 }
 
 // blamesEtcdServers reports whether a fault is left to checkEtcdServers, which knows where etcd is.
-func blamesEtcdServers(f invariant.Fault) bool {
+func blamesEtcdServers(f invariant.Culprit) bool {
 	return f.Setting == "--etcd-servers" && f.Kind == invariant.NoListener
 }
 
-func findLayer(f invariant.Fault) etcdops.Layer {
+func findLayer(f invariant.Culprit) etcdops.Layer {
 	switch {
 	case f.Reference.Holds != "" && f.Reference.Holds != controlplane.ContentOther:
 		return etcdops.LayerCertificates
@@ -83,63 +83,63 @@ func (n faultCheck) describeSuspect(s invariant.Suspect) msg.Msg {
 	return msg.M("plane.fault.suspect", "setting", s.Setting, "path", s.Path, "node", elsewhere)
 }
 
-func (n faultCheck) reportFault(fault invariant.Fault) {
-	words := "fault." + string(fault.Kind)
-	if fault.Kind == invariant.Untrusted && fault.Value != fault.Path || fault.Kind == invariant.WrongName && fault.Reference.Holds != controlplane.ContentCertificate {
+func (n faultCheck) reportFault(culprit invariant.Culprit) {
+	words := "fault." + string(culprit.Kind)
+	if culprit.Kind == invariant.Untrusted && culprit.Value != culprit.Path || culprit.Kind == invariant.WrongName && culprit.Reference.Holds != controlplane.ContentCertificate {
 		words += "-verifier"
 	}
-	name := fault.Path
-	if fault.Setting != "" {
-		name = fault.Setting
+	name := culprit.Path
+	if culprit.Setting != "" {
+		name = culprit.Setting
 	}
 	args := []any{
-		"name", name, "subject", n.describeSuspect(fault.Suspect), "value", fault.Value, "readers", fault.Readers,
-		"other", n.describeSuspect(fault.Other), "paired", fault.Other.Path != "",
+		"name", name, "subject", n.describeSuspect(culprit.Suspect), "value", culprit.Value, "readers", culprit.Readers,
+		"other", n.describeSuspect(culprit.Other), "paired", culprit.Other.Path != "",
 	}
 	report := n.report
-	if n.Kubelet.Down() && slices.Contains(fault.Readers, controlplane.Kubelet) {
+	if n.Kubelet.Down() && slices.Contains(culprit.Readers, controlplane.Kubelet) {
 		report = n.reportSupervisor
 	}
-	f := report(findLayer(fault), faultIDs[fault.Kind], words, args...)
-	if !fault.NonFatal {
-		n.stop(f, fault.Readers...)
+	f := report(findLayer(culprit), faultIDs[culprit.Kind], words, args...)
+	if !culprit.NonFatal {
+		n.stop(f, culprit.Readers...)
 	}
-	f.Reissued = n.issuer().isRenewable(fault)
+	f.Reissued = n.issuer().isRenewable(culprit)
 	f.Renewable = f.Reissued
-	if fault.Kind == invariant.DataElsewhere {
+	if culprit.Kind == invariant.DataElsewhere {
 		f.HidesData, f.BlocksEtcd, f.DoNot = true, true, []msg.Msg{msg.M("plane.fault.data.dont")}
 	}
-	if fault.Kind == invariant.DataElsewhere || fault.Kind == invariant.ForeignAdvertised {
+	if culprit.Kind == invariant.DataElsewhere || culprit.Kind == invariant.ForeignAdvertised {
 		f.Confidence = etcdops.Likely
 	}
-	citeFault(f, fault)
-	if fault.Kind == invariant.WrongFile && n.layers[etcdops.LayerCertificates] == etcdops.ClaimWorking {
+	citeFault(f, culprit)
+	if culprit.Kind == invariant.WrongFile && n.layers[etcdops.LayerCertificates] == etcdops.ClaimWorking {
 		n.layers[etcdops.LayerCertificates] = etcdops.ClaimUnknown // The right file was compared with nothing.
 	}
-	n.adviseOnFault(f, fault)
+	n.adviseOnFault(f, culprit)
 }
 
-func citeFault(f *etcdops.Cause, fault invariant.Fault) {
-	if r := fault.Reference; r.Setting.Name != "" {
+func citeFault(f *etcdops.Cause, culprit invariant.Culprit) {
+	if r := culprit.Reference; r.Setting.Name != "" {
 		f.CiteWords("config", msg.M("evidence.names", "flag", r.Setting.Name, "file", r.Setting.File, "line", r.Setting.Line, "path", r.Path))
 	}
-	if fault.CopyOf != "" {
-		f.CiteWords("files", msg.M("evidence.same-content", "path", fault.Path, "other", fault.CopyOf))
+	if culprit.CopyOf != "" {
+		f.CiteWords("files", msg.M("evidence.same-content", "path", culprit.Path, "other", culprit.CopyOf))
 	}
 	source := etcdops.EvidenceSource("files")
-	if fault.Setting != "" {
+	if culprit.Setting != "" {
 		source = "config"
 	}
-	for _, text := range fault.Evidence[:min(len(fault.Evidence), 3)] {
+	for _, text := range culprit.Evidence[:min(len(culprit.Evidence), 3)] {
 		f.CiteWords(source, text)
 	}
 }
 
 // adviseOnFault says how to put a file or a setting right.
-func (n faultCheck) adviseOnFault(f *etcdops.Cause, fault invariant.Fault) {
-	setting := fault.Reference.Setting
-	if fault.Setting != "" {
-		setting = controlplane.Setting{File: fault.Path, Name: fault.Setting}
+func (n faultCheck) adviseOnFault(f *etcdops.Cause, culprit invariant.Culprit) {
+	setting := culprit.Reference.Setting
+	if culprit.Setting != "" {
+		setting = controlplane.Setting{File: culprit.Path, Name: culprit.Setting}
 	}
 	if d, differs := n.findDifference(setting); differs {
 		f.CiteWords("peers", d.Describe())
@@ -149,47 +149,47 @@ func (n faultCheck) adviseOnFault(f *etcdops.Cause, fault invariant.Fault) {
 		}
 		return
 	}
-	if c := fault.Correction; c.New != "" && !n.sources().worksOnPeer(fault) && len(f.Act(n.sources().setValue(c)...).Actions) > 0 {
+	if c := culprit.Correction; c.New != "" && !n.sources().worksOnPeer(culprit) && len(f.Act(n.sources().setValue(c)...).Actions) > 0 {
 		f.Do = append(f.Do, msg.M("plane.fault.do.set", "setting", c.Setting, "path", c.File, "value", c.New))
 		return
 	}
-	if fault.Setting != "" || fault.Kind == invariant.NoListener {
-		f.Do = append(f.Do, msg.M("plane.fault.do.edit", "subject", n.describeSuspect(fault.Suspect)))
-		if fault.Setting == "" && !n.etcdMustStayDown() {
-			f.Act(n.sources().correctServer(fault)...)
+	if culprit.Setting != "" || culprit.Kind == invariant.NoListener {
+		f.Do = append(f.Do, msg.M("plane.fault.do.edit", "subject", n.describeSuspect(culprit.Suspect)))
+		if culprit.Setting == "" && !n.etcdMustStayDown() {
+			f.Act(n.sources().correctServer(culprit)...)
 		}
 		return
 	}
-	n.adviseOnFile(f, fault)
+	n.adviseOnFile(f, culprit)
 	if f.Renewable || n.etcdMustStayDown() {
 		return
 	}
-	if len(f.Act(n.sources().issueKubeconfig(fault)...).Act(n.sources().issueKubeletCert(fault)...).Actions) == 0 {
-		f.Act(n.sources().copyFile(fault)...)
+	if len(f.Act(n.sources().issueKubeconfig(culprit)...).Act(n.sources().issueKubeletCert(culprit)...).Actions) == 0 {
+		f.Act(n.sources().copyFile(culprit)...)
 	}
 }
 
 // adviseOnFile says where the right content of a file comes from.
-func (n faultCheck) adviseOnFile(f *etcdops.Cause, fault invariant.Fault) {
-	setting := fault.Reference.Setting
+func (n faultCheck) adviseOnFile(f *etcdops.Cause, culprit invariant.Culprit) {
+	setting := culprit.Reference.Setting
 	// The blame may be wrong, and the file the only copy of a key.
-	if file, _ := n.File(fault.Path); file.State == controlplane.FilePresent {
-		f.Do = append(f.Do, msg.M("plane.fault.do.keep", "command", "cp -p "+remote.Quote(fault.Path)+" "+remote.Quote(n.backupOf(fault.Path))))
+	if file, _ := n.File(culprit.Path); file.State == controlplane.FilePresent {
+		f.Do = append(f.Do, msg.M("plane.fault.do.keep", "command", "cp -p "+remote.Quote(culprit.Path)+" "+remote.Quote(n.backupOf(culprit.Path))))
 	}
-	switch source, issue := n.findIntactCopy(fault.Path), n.sources().issueKubeconfig(fault); {
+	switch source, issue := n.findIntactCopy(culprit.Path), n.sources().issueKubeconfig(culprit); {
 	case len(issue) > 0:
-		f.Do = append(f.Do, msg.M("plane.fault.do.regenerate", "path", fault.Path, "command", remote.Command{Argv: append([]string{"kubeadm"}, issue[0].Args...)}.Line()))
-	case fault.Kind == invariant.Missing && setting.Name != "" && source == "":
-		f.Do = append(f.Do, msg.M("plane.fault.do.restore-or-edit", "path", fault.Path, "setting", setting.Name, "file", setting.File))
-	case source != "" && (invariant.IsShared(fault.Reference) || fault.Reference.Holds == controlplane.ContentOther):
-		f.Do = append(f.Do, msg.M("plane.fault.do.copy", "path", fault.Path, "peer", source))
+		f.Do = append(f.Do, msg.M("plane.fault.do.regenerate", "path", culprit.Path, "command", remote.Command{Argv: append([]string{"kubeadm"}, issue[0].Args...)}.Line()))
+	case culprit.Kind == invariant.Missing && setting.Name != "" && source == "":
+		f.Do = append(f.Do, msg.M("plane.fault.do.restore-or-edit", "path", culprit.Path, "setting", setting.Name, "file", setting.File))
+	case source != "" && (invariant.IsShared(culprit.Reference) || culprit.Reference.Holds == controlplane.ContentOther):
+		f.Do = append(f.Do, msg.M("plane.fault.do.copy", "path", culprit.Path, "peer", source))
 	default:
-		f.Do = append(f.Do, msg.M("plane.fault.do.restore", "path", fault.Path))
+		f.Do = append(f.Do, msg.M("plane.fault.do.restore", "path", culprit.Path))
 	}
-	if invariant.IsShared(fault.Reference) {
+	if invariant.IsShared(culprit.Reference) {
 		f.DoNot = append(f.DoNot, msg.M("plane.fault.dont.create"))
 	}
-	if readers := slices.DeleteFunc(slices.Clone(fault.Readers), func(r string) bool { return r == controlplane.Kubectl }); len(readers) > 0 && !n.etcdMustStayDown() {
+	if readers := slices.DeleteFunc(slices.Clone(culprit.Readers), func(r string) bool { return r == controlplane.Kubectl }); len(readers) > 0 && !n.etcdMustStayDown() {
 		f.Do = append(f.Do, msg.M("plane.fault.do.retry"))
 	}
 }

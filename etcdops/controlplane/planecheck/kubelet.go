@@ -99,7 +99,7 @@ func (n kubeletCheck) checkKubelet() {
 }
 
 func (n kubeletCheck) hasKubeletFault() bool {
-	return slices.ContainsFunc(n.listFaults(), func(f invariant.Fault) bool {
+	return slices.ContainsFunc(n.listCulprits(), func(f invariant.Culprit) bool {
 		// The kubelet runs on while it cannot reach its server, or is rejected there.
 		return slices.Contains(f.Readers, kubelet) && faultIDs[f.Kind] != "endpoint-wrong" && f.Kind != invariant.Untrusted && f.Kind != invariant.WrongName
 	})

@@ -48,13 +48,13 @@ func (n *node) reissuesKubeadmCerts() bool {
 }
 
 // isRenewable reports whether renew replaces the file that a fault blames.
-func (n issuer) isRenewable(fault invariant.Fault) bool {
-	if fault.Setting != "" || fault.Kind == invariant.Directory {
+func (n issuer) isRenewable(culprit invariant.Culprit) bool {
+	if culprit.Setting != "" || culprit.Kind == invariant.Directory {
 		return false
 	}
 	r := pki.PlanRepair(n.cluster.facts, []string{n.Name})
 	r.Certs = append(r.Certs, n.listReissues()...)
-	return r.Replaces(n.Name, fault.Path)
+	return r.Replaces(n.Name, culprit.Path)
 }
 
 // listReissues returns the API server's certificates that are blamed and can be issued anew, unless they are repaired
@@ -66,13 +66,13 @@ func (n issuer) listReissues() []pki.Reissue {
 	var all []pki.Reissue
 	for _, l := range leaves {
 		cert, key := n.pkiPath(l.name+".crt"), n.pkiPath(l.name+".key")
-		faults := slices.DeleteFunc(n.listFaults(), func(f invariant.Fault) bool { return f.Path != cert && f.Path != key })
-		if len(faults) == 0 || !n.usesKubeadmPaths(l) || pki.PlanRepair(n.cluster.facts, []string{n.Name}).Replaces(n.Name, cert) {
+		culprits := slices.DeleteFunc(n.listCulprits(), func(f invariant.Culprit) bool { return f.Path != cert && f.Path != key })
+		if len(culprits) == 0 || !n.usesKubeadmPaths(l) || pki.PlanRepair(n.cluster.facts, []string{n.Name}).Replaces(n.Name, cert) {
 			continue
 		}
 		issue, ok := n.findSigner(l)
 		issue.Spec = n.describeLeaf(l)
-		if ok && len(issue.Spec.Subject) > 0 && !slices.ContainsFunc(faults, func(f invariant.Fault) bool { return !n.isCuredBy(f, issue.Spec) }) {
+		if ok && len(issue.Spec.Subject) > 0 && !slices.ContainsFunc(culprits, func(f invariant.Culprit) bool { return !n.isCuredBy(f, issue.Spec) }) {
 			all = append(all, issue)
 		}
 	}
@@ -96,7 +96,7 @@ func (n issuer) usesKubeadmPaths(l leaf) bool {
 
 // isCuredBy reports whether a new certificate ends a fault. It does not where a setting expects something else than
 // kubeadm's certificate, such as another CA.
-func (n issuer) isCuredBy(f invariant.Fault, s nodeops.CertSpec) bool {
+func (n issuer) isCuredBy(f invariant.Culprit, s nodeops.CertSpec) bool {
 	old := n.readCerts(s.Path)
 	switch f.Kind {
 	case invariant.Missing, invariant.Empty, invariant.WrongContent, invariant.KeyMismatch, invariant.WrongUsage:
@@ -120,7 +120,7 @@ func (n *node) readCerts(file string) []*x509.Certificate {
 }
 
 func (n *node) isBlamed(file string) bool {
-	return slices.ContainsFunc(n.listFaults(), func(f invariant.Fault) bool { return f.Path == file })
+	return slices.ContainsFunc(n.listCulprits(), func(f invariant.Culprit) bool { return f.Path == file })
 }
 
 // readIntact returns the certificates in a file below pkiDir; none if it is blamed.

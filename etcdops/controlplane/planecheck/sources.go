@@ -45,7 +45,7 @@ func (n sources) translateFrom(peer *node) (controlplane.Translation, bool) {
 // listHealthyPeers returns the other nodes on which nothing is blamed and an API server serves.
 func (n sources) listHealthyPeers() []*node {
 	return slices.DeleteFunc(slices.Clone(n.cluster.nodes), func(peer *node) bool {
-		return peer == n.node || !peer.probed || len(peer.listFaults()) > 0 || !peer.serves() || n.cluster.hasTwoClusters() || n.cluster.operated()
+		return peer == n.node || !peer.probed || len(peer.listCulprits()) > 0 || !peer.serves() || n.cluster.hasTwoClusters() || n.cluster.operated()
 	})
 }
 
@@ -78,27 +78,27 @@ func (n sources) copyEtcdManifest() []action.Action {
 }
 
 // copyFile returns the actions that replace a blamed file with a peer's; none unless that is known to be right.
-func (n sources) copyFile(fault invariant.Fault) []action.Action {
-	file := strings.TrimPrefix(fault.Path, n.host.Root)
+func (n sources) copyFile(culprit invariant.Culprit) []action.Action {
+	file := strings.TrimPrefix(culprit.Path, n.host.Root)
 	peers := slices.DeleteFunc(n.listHealthyPeers(), func(peer *node) bool {
 		there, _ := peer.File(peer.path(file))
 		return there.State != controlplane.FilePresent
 	})
 	// A file that is intact in itself may be the right one, unless two peers agree against it.
-	isDefective := slices.Contains([]invariant.Kind{invariant.Missing, invariant.Empty, invariant.WrongContent}, fault.Kind)
-	if len(peers) == 0 || fault.Kind == invariant.Directory || !isDefective && len(peers) < 2 {
+	isDefective := slices.Contains([]invariant.Kind{invariant.Missing, invariant.Empty, invariant.WrongContent}, culprit.Kind)
+	if len(peers) == 0 || culprit.Kind == invariant.Directory || !isDefective && len(peers) < 2 {
 		return nil
 	}
-	copied := action.Action{Kind: action.Copy, Path: fault.Path, Peer: peers[0].Name, Source: peers[0].path(file)}
+	copied := action.Action{Kind: action.Copy, Path: culprit.Path, Peer: peers[0].Name, Source: peers[0].path(file)}
 	t, translates := n.translateFrom(peers[0])
 	switch {
-	case fault.Path == n.Kubelet.Config && translates:
+	case culprit.Path == n.Kubelet.Config && translates:
 		copied.Script = t.FormatScript()
-	case invariant.IsShared(fault.Reference), isSharedConfig(fault.Reference):
+	case invariant.IsShared(culprit.Reference), isSharedConfig(culprit.Reference):
 	default:
 		return nil
 	}
-	return slices.Concat([]action.Action{copied}, n.copyKeyOf(fault.Path, peers[0]), n.reload(fault.Readers))
+	return slices.Concat([]action.Action{copied}, n.copyKeyOf(culprit.Path, peers[0]), n.reload(culprit.Readers))
 }
 
 // copyKeyOf returns the action that replaces the key beside a CA's certificate, if the node has another one and the peer the right one.
@@ -122,8 +122,8 @@ func isSharedConfig(r controlplane.Reference) bool {
 
 // issueKubeconfig returns the actions with which kubeadm writes one of its kubeconfigs anew; none if it cannot here.
 // Certificates are left to renew: without the cluster's config, kubeadm would give them other names.
-func (n sources) issueKubeconfig(fault invariant.Fault) []action.Action {
-	name := strings.TrimSuffix(strings.TrimPrefix(fault.Path, n.path("/etc/kubernetes/")), ".conf")
+func (n sources) issueKubeconfig(culprit invariant.Culprit) []action.Action {
+	name := strings.TrimSuffix(strings.TrimPrefix(culprit.Path, n.path("/etc/kubernetes/")), ".conf")
 	m, _ := n.Manifest(controlplane.APIServer)
 	address, port := m.Value("advertise-address"), m.Value("secure-port")
 	if !slices.Contains([]string{"admin", "controller-manager", "scheduler"}, name) || address == "" || port == "" || !n.mayIssue(name) {
@@ -137,20 +137,20 @@ func (n sources) issueKubeconfig(fault invariant.Fault) []action.Action {
 			break
 		}
 	}
-	return append([]action.Action{{Kind: action.Issue, Path: fault.Path, Args: args}}, n.reload(fault.Readers)...)
+	return append([]action.Action{{Kind: action.Issue, Path: culprit.Path, Args: args}}, n.reload(culprit.Readers)...)
 }
 
 // issueKubeletCert returns the actions that replace the kubelet's lost client certificate. kubeadm names a member after
 // its Node, so that name is taken as known where the member and the kubelet agree on it.
-func (n sources) issueKubeletCert(fault invariant.Fault) []action.Action {
+func (n sources) issueKubeletCert(culprit invariant.Culprit) []action.Action {
 	name := n.host.Env.Name()
 	isAgreed := n.etcdIsPod() && name == cmp.Or(n.KubeletFlags.Name, strings.ToLower(n.host.Host.Hostname))
-	if path.Base(fault.Path) != kubeletRotated || !isAgreed || !controlplane.IsPlainHost(name) || n.findAddress() == "" || !n.mayIssue(kubelet) {
+	if path.Base(culprit.Path) != kubeletRotated || !isAgreed || !controlplane.IsPlainHost(name) || n.findAddress() == "" || !n.mayIssue(kubelet) {
 		return nil
 	}
 	args := []string{"init", "phase", "kubeconfig", kubelet, "--node-name", name, "--apiserver-advertise-address", n.findAddress()}
-	target := path.Join(path.Dir(fault.Path), "kubelet-client-novatui.pem")
-	return []action.Action{{Kind: action.Issue, Path: fault.Path, Target: target, Args: args}, restartKubelet}
+	target := path.Join(path.Dir(culprit.Path), "kubelet-client-novatui.pem")
+	return []action.Action{{Kind: action.Issue, Path: culprit.Path, Target: target, Args: args}, restartKubelet}
 }
 
 // mayIssue reports whether the node's kubeadm can sign a credential, with a CA that is not in doubt.
@@ -160,8 +160,8 @@ func (n sources) mayIssue(name string) bool {
 
 // correctServer returns the actions that give a kubeconfig the server which it has on a healthy peer. Without such a peer
 // it gets the node's own API server, or for admin.conf the kubelet's server, which may be a load balancer.
-func (n sources) correctServer(fault invariant.Fault) []action.Action {
-	file := strings.TrimPrefix(fault.Path, n.host.Root+"/etc/")
+func (n sources) correctServer(culprit invariant.Culprit) []action.Action {
+	file := strings.TrimPrefix(culprit.Path, n.host.Root+"/etc/")
 	own, _ := n.Cert(file)
 	var servers []string
 	for _, peer := range n.listHealthyPeers() {
@@ -178,8 +178,8 @@ func (n sources) correctServer(fault invariant.Fault) []action.Action {
 	}
 	for _, server := range servers {
 		if server != own.Server && plainURL.MatchString(server) && plainURL.MatchString(own.Server) {
-			edit := editFile(fault.Path, `s#^\( *server: \).*#\1`+server+"#", "server: "+own.Server, "server: "+server)
-			return append([]action.Action{edit}, n.reload(fault.Readers)...)
+			edit := editFile(culprit.Path, `s#^\( *server: \).*#\1`+server+"#", "server: "+own.Server, "server: "+server)
+			return append([]action.Action{edit}, n.reload(culprit.Readers)...)
 		}
 	}
 	return nil
@@ -227,8 +227,8 @@ func (n sources) fixLikePeer(f *etcdops.Cause, d etcdops.Difference) {
 
 // worksOnPeer reports whether a healthy peer has the very value that the fault's correction would change in a manifest.
 // That says nothing for a path, which is corrected only if no peer has the file: a standby has not read it yet.
-func (n sources) worksOnPeer(fault invariant.Fault) bool {
-	c, isPath := fault.Correction, fault.Kind == invariant.Missing || fault.Kind == invariant.Unmounted
+func (n sources) worksOnPeer(culprit invariant.Culprit) bool {
+	c, isPath := culprit.Correction, culprit.Kind == invariant.Missing || culprit.Kind == invariant.Unmounted
 	return !isPath && slices.ContainsFunc(n.listHealthyPeers(), func(peer *node) bool {
 		t, _ := n.translateFrom(peer)
 		return slices.ContainsFunc(peer.Manifests, func(m controlplane.Manifest) bool {

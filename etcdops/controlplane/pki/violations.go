@@ -20,7 +20,7 @@ import (
 // Kind says what is wrong with a file.
 type Kind int
 
-// The kinds of fault.
+// The kinds of violation.
 const (
 	// Unreadable is a file whose content is unknown, so that it is never replaced.
 	Unreadable Kind = iota
@@ -35,8 +35,8 @@ const (
 	WrongCA
 )
 
-// Fault is something wrong with a certificate, its key, or a CA file.
-type Fault struct {
+// Violation is something wrong with a certificate, its key, or a CA file.
+type Violation struct {
 	Kind Kind
 	Cert nodeops.CertFacts
 	// Lacks is the name or the key usage that the certificate should have.
@@ -59,21 +59,21 @@ func findCert(n nodeops.NodeFacts, use string) (nodeops.CertFacts, bool) {
 	return nodeops.CertFacts{}, false
 }
 
-// FindFaults returns the faults of a node, those of its CAs first. A file with several uses is judged for each.
-// Expiry is no fault here, and Kubernetes' own certificates are left to package invariant.
-func FindFaults(f etcdops.Facts, n nodeops.NodeFacts) []Fault {
-	var cas, leaves []Fault
+// FindViolations returns the violations of a node, those of its CAs first. A file with several uses is judged for each.
+// Expiry is no violation here, and Kubernetes' own certificates are left to package invariant.
+func FindViolations(f etcdops.Facts, n nodeops.NodeFacts) []Violation {
+	var cas, leaves []Violation
 	for _, c := range n.Certs {
 		switch {
 		case strings.HasPrefix(c.Use, "kube"), c.Error != "" && !mayLack(f, n, c):
 		case c.Error != "" && IsCA(c):
-			cas = append(cas, Fault{Kind: classifyDefect(c.Defect), Cert: c})
+			cas = append(cas, Violation{Kind: classifyDefect(c.Defect), Cert: c})
 		case c.Error != "":
-			leaves = append(leaves, Fault{Kind: classifyDefect(c.Defect), Cert: c})
+			leaves = append(leaves, Violation{Kind: classifyDefect(c.Defect), Cert: c})
 		case !IsCA(c):
 			leaves = append(leaves, checkLeaf(f, n, c)...)
 		case isWrongCA(f, n, c):
-			cas = append(cas, Fault{Kind: WrongCA, Cert: c})
+			cas = append(cas, Violation{Kind: WrongCA, Cert: c})
 		}
 	}
 	return append(cas, leaves...)
@@ -101,29 +101,29 @@ func classifyDefect(d pemcert.Defect) Kind {
 // neededUsages says that members are client and server to each other (etcd's transport security guide). Go checks both.
 var neededUsages = map[string][]string{"peer": {"server", "client"}, "server": {"server"}, "client": {"client"}}
 
-func checkLeaf(f etcdops.Facts, n nodeops.NodeFacts, c nodeops.CertFacts) []Fault {
-	var faults []Fault
+func checkLeaf(f etcdops.Facts, n nodeops.NodeFacts, c nodeops.CertFacts) []Violation {
+	var violations []Violation
 	// A member that takes part in a quorum proves that its certificates fit, but for one that changed under open connections.
 	proved := n.Endpoint.Healthy && !isShownToPeers(f, n, c)
 	if !proved && isUntrusted(f, n, c) {
-		faults = append(faults, Fault{Kind: Untrusted, Cert: c})
+		violations = append(violations, Violation{Kind: Untrusted, Cert: c})
 	}
 	if c.KeyMatches != nil && !*c.KeyMatches {
-		faults = append(faults, Fault{Kind: KeyMismatch, Cert: c})
+		violations = append(violations, Violation{Kind: KeyMismatch, Cert: c})
 	}
 	if proved || c.Use == "client" && n.ClientUse != "" { // etcd is asked with another certificate.
-		return faults
+		return violations
 	}
 	for _, usage := range neededUsages[c.Use] {
 		// A healthy member may dial with another certificate (--peer-client-cert-file), or with none.
 		if !n.Endpoint.Healthy && len(c.Usages) > 0 && !slices.Contains(c.Usages, usage) {
-			faults = append(faults, Fault{Kind: WrongUsage, Cert: c, Lacks: usage})
+			violations = append(violations, Violation{Kind: WrongUsage, Cert: c, Lacks: usage})
 		}
 	}
-	return append(faults, checkNames(f, n, c)...)
+	return append(violations, checkNames(f, n, c)...)
 }
 
-func checkNames(f etcdops.Facts, n nodeops.NodeFacts, c nodeops.CertFacts) (faults []Fault) {
+func checkNames(f etcdops.Facts, n nodeops.NodeFacts, c nodeops.CertFacts) (violations []Violation) {
 	if _, moved := n.Moved(); moved { // Its addresses are about to change.
 		return nil
 	}
@@ -133,10 +133,10 @@ func checkNames(f etcdops.Facts, n nodeops.NodeFacts, c nodeops.CertFacts) (faul
 	}
 	for _, host := range hosts {
 		if !CoversHost(c, host) && !isMistyped(n, c, host) {
-			faults = append(faults, Fault{Kind: WrongName, Cert: c, Lacks: host})
+			violations = append(violations, Violation{Kind: WrongName, Cert: c, Lacks: host})
 		}
 	}
-	return faults
+	return violations
 }
 
 // isShownToPeers reports whether c is a peer certificate that was read and is in use.
