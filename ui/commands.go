@@ -6,7 +6,6 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/app/backend"
-	"github.com/novatui/novatui/app/backend/feature"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/internal/launch"
 	"github.com/novatui/novatui/ui/overlay"
@@ -24,9 +23,9 @@ func (m *model) openPalette() {
 }
 
 // findLauncher returns the backend if it may run commands now: never in a drill, whose trainee has no shell, nor beside a run.
-func (m *model) findLauncher() (feature.Launcher, bool) {
+func (m *model) findLauncher() (backend.Launcher, bool) {
 	_, onTab := m.findActiveTab()
-	return m.features.Launcher, m.features.Launcher != nil && onTab && !m.s.Running && !m.s.Starting()
+	return m.s.Back.Launcher, m.s.Back.Launcher != nil && onTab && !m.s.Running && !m.s.Starting()
 }
 
 // handleLaunch hands the terminal to a command, and refreshes the diagnosis afterwards.

@@ -41,7 +41,7 @@ func driveLauncher(t *testing.T, set func(*fake)) (*driver, *launcher) {
 	d.f = newFake("en", "healthy", func() time.Time { return d.now })
 	set(d.f)
 	l := &launcher{fake: d.f}
-	return d.begin(newModel(l, look{lang: "en"}, d.world()), 80, 24).toDiagnose(), l
+	return d.begin(newModel(l.services(), look{lang: "en"}, d.world()), 80, 24).toDiagnose(), l
 }
 
 func TestDrillsShowBestScoresAndStart(t *testing.T) {
@@ -99,4 +99,10 @@ func TestPaletteCompletesACommandWithoutRunningIt(t *testing.T) {
 	if d.press("enter"); !slices.Equal(l.lines, []string{"en: novatui snapshot list"}) {
 		t.Errorf("ran %q", l.lines)
 	}
+}
+
+func (l *launcher) services() backend.Services {
+	all := l.fake.services()
+	all.Launcher = l
+	return all
 }

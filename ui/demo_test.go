@@ -27,7 +27,7 @@ func TestDemo(t *testing.T) {
 	if os.Getenv("NOVATUI_UI_DRILL") != "" {
 		f.drill, f.prod = true, false
 	}
-	if err := Run(context.Background(), f, Options{Lang: lang}); err != nil {
+	if err := Run(context.Background(), f.services(), Options{Lang: lang}); err != nil {
 		t.Fatal(err)
 	}
 }

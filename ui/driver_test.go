@@ -40,7 +40,7 @@ func drive(t testing.TB, lang, scenario string, w, h int, set func(*fake)) *driv
 	if set != nil {
 		set(d.f)
 	}
-	return d.begin(newModel(d.f, look{lang: lang, colour: true}, d.world()), w, h)
+	return d.begin(newModel(d.f.services(), look{lang: lang, colour: true}, d.world()), w, h)
 }
 
 // world is the driver's own time.

@@ -42,7 +42,7 @@ func TestNoTerminal(t *testing.T) {
 		"--plain":  {Env: []string{"TERM=xterm"}, Plain: true},
 		"dev null": {Env: []string{"TERM=xterm"}, Input: null, Output: null},
 	} {
-		err := Run(t.Context(), newFake("en", "healthy", nil), o)
+		err := Run(t.Context(), newFake("en", "healthy", nil).services(), o)
 		if !errors.Is(err, ErrNoTerminal) || !strings.Contains(err.Error(), "novatui diagnose") {
 			t.Errorf("%s: %v", name, err)
 		}

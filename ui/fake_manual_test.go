@@ -43,7 +43,7 @@ func openManual(t *testing.T, lang string) (*driver, *manualFake) {
 		n := &f.cluster.Nodes[i]
 		n.Platform, n.Distro = nodeops.PlatformK3s, distro.Facts{Unit: "k3s.service", Datastore: distro.DatastoreEtcd}
 	}
-	return d.begin(newModel(f, look{lang: lang, colour: true}, d.world()), 120, 40).toDiagnose(), f
+	return d.begin(newModel(f.services(), look{lang: lang, colour: true}, d.world()), 120, 40).toDiagnose(), f
 }
 
 func (f *manualFake) Collect(ctx context.Context) (etcdops.Facts, etcdops.Verdict, []workflows.Assessed, error) {
@@ -195,11 +195,17 @@ func (f *manualFake) joinOthers() {
 }
 
 // PollEndpoint agrees with the last probe.
-func (f *manualFake) PollEndpoint(_ context.Context, n nodeops.NodeFacts) nodeops.EndpointFacts {
+func (f *manualFake) PollForScreen(_ context.Context, n nodeops.NodeFacts) nodeops.EndpointFacts {
 	return n.Endpoint
 }
 
 // PollService agrees with the last probe.
 func (f *manualFake) PollService(_ context.Context, n nodeops.NodeFacts) nodeops.ServiceFacts {
 	return n.Service
+}
+
+func (f *manualFake) services() backend.Services {
+	all := f.fake.services()
+	all.Backend, all.Guide, all.Monitor = f, f, func() backend.Monitor { return f }
+	return all
 }

@@ -22,7 +22,7 @@ func (f *fake) countWrites() float64 {
 	return t
 }
 
-func (f *fake) PollEndpoint(_ context.Context, n nodeops.NodeFacts) nodeops.EndpointFacts {
+func (f *fake) PollForScreen(_ context.Context, n nodeops.NodeFacts) nodeops.EndpointFacts {
 	now, _ := f.facts().NodeByName(n.Node)
 	now.Endpoint.Hash = ""
 	now.Endpoint.Revision += int64(f.countWrites())
@@ -34,8 +34,8 @@ func (f *fake) PollService(_ context.Context, n nodeops.NodeFacts) nodeops.Servi
 	return now.Service
 }
 
-func (f *fake) PollReadyz(_ context.Context, n nodeops.NodeFacts) nodeops.ReadyzFacts {
-	now, _ := f.facts().NodeByName(n.Node)
+func (f *fake) Readyz(_ context.Context, node string) nodeops.ReadyzFacts {
+	now, _ := f.facts().NodeByName(node)
 	return now.Readyz
 }
 

@@ -268,3 +268,22 @@ func (f *fake) Grade(_ context.Context, a drills.Attempt) (drills.Grade, error) 
 	f.attempt = a
 	return f.Drill().Judge(a), nil
 }
+
+func (*fake) ReplaceHostKeys(context.Context) error { return nil }
+
+func (*fake) PrepareTaskShell(context.Context, string) (backend.Shell, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (*fake) ObserveTask(_ context.Context, a drills.Attempt) (drills.Attempt, msg.Msg, error) {
+	return a, msg.Msg{}, errors.ErrUnsupported
+}
+
+// services returns the parts that the fake has. A type that embeds it adds its own.
+func (f *fake) services() backend.Services {
+	s := backend.Services{Backend: f, Monitor: func() backend.Monitor { return f }, FileChanged: f.Changed}
+	if f.drill {
+		s.Trainer = f
+	}
+	return s
+}

@@ -48,10 +48,7 @@ func TestReplayIsListedBesideTheSnapshotAlone(t *testing.T) {
 }
 
 // lossChecker counts the checks that the wizard starts, and those that it has cancelled before they ran.
-type lossChecker struct {
-	backend.Backend
-	ran, cancelled int
-}
+type lossChecker struct{ ran, cancelled int }
 
 func (c *lossChecker) CheckLoss(ctx context.Context, _ backend.PlanRequest) (dataloss.Statement, error) {
 	if ctx.Err() != nil {
@@ -64,8 +61,8 @@ func (c *lossChecker) CheckLoss(ctx context.Context, _ backend.PlanRequest) (dat
 
 func TestReplayIsCheckedOncePerSituation(t *testing.T) {
 	d := openRecovery(t, etcdops.RecoveryReplay, 2)
-	checker := &lossChecker{Backend: d.f}
-	d.m.s.Back = checker
+	checker := &lossChecker{}
+	d.m.s.Back.CheckLoss = checker.CheckLoss
 	diagnose := func(lastEntry uint64) tea.Cmd {
 		facts := d.m.s.Facts
 		facts.Nodes = slices.Clone(facts.Nodes)
@@ -111,7 +108,7 @@ func (p planSpy) Plan(ctx context.Context, r backend.PlanRequest) (engine.Plan, 
 func TestEscCancelsAReplay(t *testing.T) {
 	d := openRecovery(t, etcdops.RecoveryReplay, 2)
 	var err error
-	d.m.s.Back = planSpy{d.f, &err}
+	d.m.s.Back.Backend = planSpy{d.f, &err}
 	_, replay := d.m.Update(key("enter"))
 	d.shows("esc cancel")
 	d.press("esc").run(replay)

@@ -167,7 +167,7 @@ func (m *model) header(w int) string {
 		clock = "  " + t.S(theme.Dim, p.T("ui.elapsed", "time", text.Clock(m.s.Now().Sub(m.s.Opened))))
 	}
 	left := strings.Join([]string{name, cluster, environment, mode}, "  ")
-	if m.s.Back == nil { // no cluster was chosen yet
+	if m.s.Back.Backend == nil { // no cluster was chosen yet
 		left = name + "  " + mode
 	}
 	if m.class != nil {

@@ -124,7 +124,7 @@ func openHistory(t *testing.T, lang string, row int, setups ...func(*historyFake
 	for _, setup := range setups {
 		setup(f)
 	}
-	d.begin(newModel(f, look{lang: lang, colour: true}, d.world()), 120, 36).toDiagnose().press("4")
+	d.begin(newModel(f.services(), look{lang: lang, colour: true}, d.world()), 120, 36).toDiagnose().press("4")
 	return d.press(slices.Repeat([]string{"down"}, row)...), f
 }
 
@@ -329,4 +329,10 @@ func TestHistoryIsNotEmptyBeforeTheNodesRespond(t *testing.T) {
 	d.m.Update(readLocal())
 	d.shows("asking the nodes")
 	d.hides("No runs of this cluster")
+}
+
+func (f *historyFake) services() backend.Services {
+	all := f.fake.services()
+	all.Backend, all.History = f, f
+	return all
 }

@@ -145,7 +145,7 @@ func TestWithATrainer(t *testing.T) {
 	d.f = newFake("en", "one-down", func() time.Time { return d.now })
 	blind(d.f)
 	s := &seated{fake: d.f}
-	d.begin(newModel(s, look{lang: "en", colour: true}, d.world()), 80, 24)
+	d.begin(newModel(s.services(), look{lang: "en", colour: true}, d.world()), 80, 24)
 	place := func(want string) {
 		t.Helper()
 		d.pass(2 * time.Second)
@@ -198,4 +198,10 @@ func TestWithATrainer(t *testing.T) {
 	if d.pass(2 * time.Second); !d.quit {
 		t.Error("he stays although the trainer has ended the session")
 	}
+}
+
+func (s *seated) services() backend.Services {
+	all := s.fake.services()
+	all.Seat = s
+	return all
 }

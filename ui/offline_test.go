@@ -12,20 +12,12 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// savedFake hides the fake's features, as a bundle has none of them.
-type savedFake struct {
-	backend.Backend
-	recording backend.Recording
-}
-
-func (s savedFake) Recording() backend.Recording { return s.recording }
-
 // driveSaved opens a diagnosis a year after it was saved.
 func driveSaved(t *testing.T, scenario string, r backend.Recording) *driver {
 	t.Helper()
 	d := &driver{t: t, now: epoch.AddDate(1, 0, 0)}
 	d.f, r.At = newFake("en", scenario, func() time.Time { return epoch }), epoch
-	return d.begin(newModel(savedFake{d.f, r}, look{lang: "en"}, d.world()), 120, 36)
+	return d.begin(newModel(backend.Services{Backend: d.f, Recording: &r}, look{lang: "en"}, d.world()), 120, 36)
 }
 
 func TestSavedDiagnosisDoesNotAge(t *testing.T) {

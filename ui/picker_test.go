@@ -3,6 +3,7 @@ package ui
 import (
 	"context"
 	"errors"
+	"github.com/novatui/novatui/app/backend"
 	"io/fs"
 	"testing"
 	"time"
@@ -36,7 +37,7 @@ func openPicker(t *testing.T, lang string) *driver {
 	t.Helper()
 	d := &driver{t: t, now: epoch}
 	d.f = newFake(lang, "quorum-lost", func() time.Time { return d.now })
-	return d.begin(newModel(filesFake{d.f}, look{lang: lang, colour: true}, d.world()), 80, 24).toDiagnose().press("F")
+	return d.begin(newModel(filesFake{d.f}.services(), look{lang: lang, colour: true}, d.world()), 80, 24).toDiagnose().press("F")
 }
 
 func (d *driver) requirePlannedFrom(path string) {
@@ -94,12 +95,24 @@ func TestFetchIsNamedWhereNoSnapshotIsFound(t *testing.T) {
 	for _, lang := range msg.Languages {
 		d := &driver{t: t, now: epoch}
 		d.f = newFake(lang, "quorum-lost", func() time.Time { return d.now })
-		d.begin(newModel(noSnapshotsFake{filesFake{d.f}}, look{lang: lang, colour: true}, d.world()), 80, 24).toDiagnose().shows(command)
+		d.begin(newModel(noSnapshotsFake{filesFake{d.f}}.services(), look{lang: lang, colour: true}, d.world()), 80, 24).toDiagnose().shows(command)
 		d.press("F").shows(command)
 
 		d = &driver{t: t, now: epoch}
 		d.f = newFake(lang, "healthy", func() time.Time { return d.now })
-		d.begin(newModel(&snapshotFake{fake: d.f}, look{lang: lang, colour: true}, d.world()), 80, 24).toDiagnose().pressAndWait("2")
+		d.begin(newModel((&snapshotFake{fake: d.f}).services(), look{lang: lang, colour: true}, d.world()), 80, 24).toDiagnose().pressAndWait("2")
 		d.shows(command)
 	}
+}
+
+func (f filesFake) services() backend.Services {
+	all := f.fake.services()
+	all.Files = f
+	return all
+}
+
+func (f noSnapshotsFake) services() backend.Services {
+	all := f.filesFake.services()
+	all.Backend = f
+	return all
 }

@@ -2,13 +2,13 @@ package ui
 
 import (
 	"context"
+	"github.com/novatui/novatui/ui/internal/drillsview"
 	"slices"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/app/backend"
-	"github.com/novatui/novatui/app/backend/feature"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/runbookview"
@@ -31,7 +31,6 @@ type world struct {
 // model is the root: it owns the session, routes keys and draws the frame.
 type model struct {
 	s             *screens.Wizard
-	features      feature.Set // of its backend
 	w, h          int
 	askBackground bool
 	leaving       bool // the operator said so; only then may the program quit
@@ -62,20 +61,23 @@ type (
 	quit         struct{}
 )
 
-func newModel(b backend.Backend, l look, w world) *model {
+func newModel(b backend.Services, l look, w world) *model {
 	m := newRoot(l, w)
 	m.s.Back, m.s.Info, m.s.Listed = b, b.Cluster(), l.list
+	if b.Trainer != nil && b.Trainer.Drill().Task != "" { // A task has its own screen, and connects to no node.
+		m.first = drillsview.NewTask(m.s, b.Trainer)
+		return m
+	}
 	m.s.P.SetClusterFlags(m.s.Info.Flags)
-	m.features = feature.Resolve(b)
-	if m.features.Trainer != nil && m.s.Info.Drill != "" {
-		m.s.Train(m.features.Trainer)
-		if m.features.Seated != nil {
-			m.s.Sit(m.features.Seated)
+	if b.Trainer != nil {
+		m.s.Train(b.Trainer)
+		if b.Seat != nil {
+			m.s.Sit(b.Seat)
 		}
 	}
 	m.first = screens.NewConnect(m.s)
-	if saved := m.features.Offline; saved != nil {
-		m.first = m.s.ShowRecording(saved.Recording())
+	if b.Recording != nil {
+		m.first = m.s.ShowRecording(*b.Recording)
 	}
 	return m
 }
@@ -111,7 +113,7 @@ func newRoot(l look, w world) *model {
 // Init implements tea.Model.
 func (m *model) Init() tea.Cmd {
 	cmds := []tea.Cmd{m.s.Push(m.first), m.tick()}
-	if m.s.Back != nil {
+	if m.s.Back.Backend != nil {
 		cmds = append(cmds, m.nextQuestion())
 	}
 	if m.askBackground && m.s.T.Colour {

@@ -96,7 +96,7 @@ func TestRunInATerminal(t *testing.T) {
 	f := newFake("en", "one-down", time.Now)
 	done := make(chan error, 1)
 	go func() {
-		done <- Run(context.Background(), f, Options{Lang: "en", Input: u.slave, Output: u.slave,
+		done <- Run(context.Background(), f.services(), Options{Lang: "en", Input: u.slave, Output: u.slave,
 			Env: []string{"TERM=xterm-256color", "LANG=en_US.UTF-8", "NO_COLOR=yes"}})
 	}()
 	u.await("One of three members is down")
@@ -129,7 +129,7 @@ func TestRunEndsWithItsContext(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() {
-		done <- Run(ctx, newFake("en", "healthy", time.Now), Options{Lang: "en", Input: u.slave, Output: u.slave,
+		done <- Run(ctx, newFake("en", "healthy", time.Now).services(), Options{Lang: "en", Input: u.slave, Output: u.slave,
 			Env: []string{"TERM=xterm", "LANG=en_US.UTF-8"}})
 	}()
 	u.await("HEALTHY")

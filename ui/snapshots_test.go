@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"github.com/novatui/novatui/app/backend"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -139,7 +140,7 @@ func openSnapshots(t *testing.T, lang, scenario string) (*driver, *snapshotFake)
 		fakeSnapshot(80*time.Hour, etcddb.Unread, "/backup/big.db.gz", "master-2"),
 	}}
 	f.snapshots[0].Since, f.snapshots[0].Continued = &objects.Counts{Removed: 12, Changed: 2, Added: 1}, true
-	d.begin(newModel(f, look{lang: lang, colour: true}, d.world()), 120, 36).toDiagnose().press("2")
+	d.begin(newModel(f.services(), look{lang: lang, colour: true}, d.world()), 120, 36).toDiagnose().press("2")
 	return d, f
 }
 
@@ -326,4 +327,10 @@ func TestSnapshotListSaysThatItsComparisonIsOutdated(t *testing.T) {
 	d.pass(5 * time.Second)
 	d.shows("deleted after this comparison")
 	d.press("a").hides("deleted after this comparison")
+}
+
+func (f *snapshotFake) services() backend.Services {
+	all := f.fake.services()
+	all.Browser = f
+	return all
 }

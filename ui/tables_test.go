@@ -81,7 +81,7 @@ func TestDeletionLeadsToUndelete(t *testing.T) {
 	d := &driver{t: t, now: epoch}
 	d.f = newFake("en", "healthy", func() time.Time { return d.now })
 	deletions(d.f)
-	d.begin(newModel(&snapshotFake{fake: d.f}, look{lang: "en"}, d.world()), 120, 36).toDiagnose()
+	d.begin(newModel((&snapshotFake{fake: d.f}).services(), look{lang: "en"}, d.world()), 120, 36).toDiagnose()
 	d.shows("deleted: Namespace shop", "If it is still")
 	d.press("Z").shows("Select a deleted object", "Namespace shop", "Deployment shop/web")
 	d.press("down").hides("web-1")
@@ -95,7 +95,7 @@ func TestSeveralDeletionsInANamespaceAreOfferedTogether(t *testing.T) {
 		d := &driver{t: t, now: epoch}
 		d.f = newFake("en", "healthy", func() time.Time { return d.now })
 		d.f.deleted = []kubeobject.Object{{Kind: "ConfigMap", Namespace: "shop", Name: "a"}, {Kind: "ConfigMap", Namespace: "shop", Name: "b"}}
-		d.begin(newModel(&snapshotFake{fake: d.f}, look{lang: "en"}, d.world()), 120, 36).toDiagnose()
+		d.begin(newModel((&snapshotFake{fake: d.f}).services(), look{lang: "en"}, d.world()), 120, 36).toDiagnose()
 		d.press("Z", "Z").shows("Only ConfigMap shop/", "Everything recently deleted from namespace shop")
 		d.press(slices.Repeat([]string{"down"}, row)...)
 		_, cmd := d.m.Update(key("enter"))

@@ -1,12 +1,12 @@
 package ui
 
 import (
+	"github.com/novatui/novatui/app/backend"
 	"slices"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/novatui/novatui/app/backend/feature"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/drillsview"
 	"github.com/novatui/novatui/ui/internal/snapshots"
@@ -22,18 +22,18 @@ type tab struct {
 	action keys.Action
 	label  string
 	// offered reports whether the backend can do what the screen needs.
-	offered func(feature.Set) bool
+	offered func(backend.Services) bool
 	// open is nil for the diagnosis itself.
 	open func(*screens.Wizard) screens.Screen
 }
 
 var tabs = []tab{
-	{keys.ClusterTab, "ui.tab.cluster", func(feature.Set) bool { return true }, nil},
-	{keys.SnapshotsTab, "ui.tab.snapshots", func(f feature.Set) bool { return f.Snapshots != nil }, snapshots.New},
-	{keys.SpaceTab, "ui.tab.space", func(f feature.Set) bool { return f.Monitor != nil }, screens.NewSpace},
-	{keys.HistoryTab, "ui.tab.history", func(f feature.Set) bool { return f.History != nil }, screens.NewHistory},
-	{keys.DrillsTab, "ui.tab.drills", func(f feature.Set) bool { return f.Launcher != nil }, drillsview.New},
-	{keys.EventsTab, "ui.dash.events", func(f feature.Set) bool { return f.Monitor != nil }, screens.NewEvents},
+	{keys.ClusterTab, "ui.tab.cluster", func(backend.Services) bool { return true }, nil},
+	{keys.SnapshotsTab, "ui.tab.snapshots", func(f backend.Services) bool { return f.Browser != nil }, snapshots.New},
+	{keys.SpaceTab, "ui.tab.space", func(f backend.Services) bool { return f.Monitor != nil }, screens.NewSpace},
+	{keys.HistoryTab, "ui.tab.history", func(f backend.Services) bool { return f.History != nil }, screens.NewHistory},
+	{keys.DrillsTab, "ui.tab.drills", func(f backend.Services) bool { return f.Launcher != nil }, drillsview.New},
+	{keys.EventsTab, "ui.dash.events", func(f backend.Services) bool { return f.Monitor != nil }, screens.NewEvents},
 }
 
 // shortcuts are actions of a tab that every other tab offers too.
@@ -83,7 +83,7 @@ func (m *model) listTabKeys() keys.Map {
 	}
 	var bindings keys.Map
 	for _, t := range tabs {
-		if t.offered(m.features) {
+		if t.offered(m.s.Back) {
 			bindings = append(bindings, keys.Binding{Action: t.action, Help: t.label})
 		}
 	}

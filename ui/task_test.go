@@ -52,7 +52,7 @@ func driveTask(t *testing.T, name, lang string, w, h int) (*driver, *taskLab) {
 	d.f = newFake(lang, "healthy", func() time.Time { return d.now })
 	d.f.drill, d.f.prod = true, false
 	l := &taskLab{fake: d.f, scenario: all[0]}
-	return d.begin(newWizard(l, look{lang: lang}, d.world()), w, h), l
+	return d.begin(newModel(l.services(), look{lang: lang}, d.world()), w, h), l
 }
 
 func TestTaskIsGradedOnlyOnceObservedSolved(t *testing.T) {
@@ -86,4 +86,10 @@ func TestTaskScreensFit(t *testing.T) {
 			d.shows(msg.New(lang).T("drill.grade.place"))
 		}
 	}
+}
+
+func (l *taskLab) services() backend.Services {
+	all := l.fake.services()
+	all.Trainer = l
+	return all
 }

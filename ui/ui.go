@@ -58,8 +58,8 @@ func (e *OtherError) Error() string { return e.Unit }
 // Run shows the wizard until the operator leaves it or ctx ends. It returns
 // ErrNoTerminal, with what to do instead, when there is no terminal that can
 // show it, ErrBack where Options.List allows that, ErrReread and *OtherError.
-func Run(ctx context.Context, b backend.Backend, o Options) error {
-	m, err := show(ctx, o, func(l look, w world) *model { return newWizard(b, l, w) })
+func Run(ctx context.Context, b backend.Services, o Options) error {
+	m, err := show(ctx, o, func(l look, w world) *model { return newModel(b, l, w) })
 	switch {
 	case err == nil && m.back:
 		return ErrBack

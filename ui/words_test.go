@@ -51,7 +51,7 @@ func openIncident(t testing.TB, lang, procedure string, w, h int) *driver {
 	d := &driver{t: t, now: opened.Before.Facts.CollectedAt}
 	d.f = newFake(lang, "one-down", func() time.Time { return d.now })
 	plan.CreatedAt = d.now
-	return d.begin(newModel(recordedLab{d.f, plan, opened.Before}, look{lang: lang, colour: true}, d.world()), w, h).toDiagnose()
+	return d.begin(newModel(backend.Services{Backend: recordedLab{d.f, plan, opened.Before}}, look{lang: lang, colour: true}, d.world()), w, h).toDiagnose()
 }
 
 // TestPathToConfirmationIsShort counts every word of the diagnosis and of the plan, with header and footer, and the

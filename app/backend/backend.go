@@ -1,5 +1,5 @@
-// Package backend is what the wizard needs from the program: an interface that
-// cmd implements over real connections, and the data that crosses it. It holds
+// Package backend is what the wizard needs from the program: interfaces that
+// cmd implements over real connections, and the data that crosses them. It holds
 // no behaviour. The wizard calls every method from a tea.Cmd, never from an
 // Update, so a method may block; all but Cluster take a context that ends when
 // the wizard does.
@@ -10,16 +10,14 @@ import (
 	"io"
 	"time"
 
-	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
-	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/report"
 )
 
-// Backend is the program, seen from the wizard.
+// Backend is the way through a repair: connect, diagnose, plan, run, report. That of a bundle refuses what needs a node.
 type Backend interface {
 	// Cluster answers at once, from the cluster file.
 	Cluster() ClusterInfo
@@ -28,6 +26,13 @@ type Backend interface {
 	// told each phase as it starts (remote.Phase as a string). Errors are
 	// *ConnectError where the kind is known.
 	Connect(ctx context.Context, node string, progress func(phase string)) error
+	// ReplaceHostKeys asks whether to accept the new host keys of reinstalled nodes.
+	ReplaceHostKeys(ctx context.Context) error
+	// Others asks the connected nodes for the rest of their cluster.
+	Others(ctx context.Context) (Others, error)
+	// Join makes the nodes of o.Nodes the cluster, and answers at once. Nothing else may be
+	// asked of the Backend meanwhile.
+	Join(o Others) (ClusterInfo, error)
 	// NextQuestion blocks until a transport asks something. It returns an
 	// error when there will be no more questions.
 	NextQuestion(ctx context.Context) (Question, error)
@@ -48,6 +53,11 @@ type Backend interface {
 	Unfinished(ctx context.Context) ([]engine.RunInfo, error)
 	// ResumeRun goes on with an unfinished run where reality says it stands.
 	ResumeRun(ctx context.Context, id string) (Run, engine.Plan, error)
+	// TakeOver lets the next Start or ResumeRun take a lease whose holder gives no sign of life. It answers at once.
+	TakeOver(seen *engine.LockedError)
+	// Watch follows a run of another process until it ends or the wizard does. Run.Stop asks the other
+	// process to stop it, where that is one of this machine; nothing else can be done to the run.
+	Watch(ctx context.Context, id string) (Run, engine.Plan, error)
 	// Report proves the result of a run that has ended, and writes the report.
 	Report(ctx context.Context, run Run) (report.Summary, error)
 	// FollowLog hands over the log of a node's etcd: its last lines, then each as it is
@@ -72,58 +82,8 @@ type Shell interface {
 	SetStderr(w io.Writer)
 }
 
-// Preparer is a Backend that can let the nodes do what costs nothing while a plan is read.
-type Preparer interface {
-	// Prepares reports whether a plan begins with anything like that. It answers at once.
-	Prepares(p engine.Plan) bool
-	// Prepare does it, and returns when that is done. The next Start of the same plan goes on from there.
-	Prepare(ctx context.Context, p engine.Plan) error
-	// Withdraw takes it away again, and answers at once.
-	Withdraw()
-}
-
-// LossChecker is a Backend that can run a replay or a rescue before its plan is asked for. That changes no node.
-type LossChecker interface {
-	// CheckLoss returns the loss of the plan for a request with a Recovery. Plan reuses the result in the same situation.
-	CheckLoss(ctx context.Context, r PlanRequest) (dataloss.Statement, error)
-}
-
-// Trainer is the Backend of a drill.
-type Trainer interface {
-	// Drill answers at once.
-	Drill() Drill
-	// Keep notes how far the trainee is: with his terminal nothing of it is lost.
-	Keep(ctx context.Context, a drills.Attempt) error
-	// Grade judges what he has done, and adds it to his history.
-	Grade(ctx context.Context, a drills.Attempt) (drills.Grade, error)
-}
-
-// Rereader is a Backend whose cluster file may be written anew while the wizard is open.
-type Rereader interface {
-	// Changed reports whether it was; the error says why the new one cannot be used.
-	Changed() (bool, error)
-}
-
-// Taker is a Backend that can take the cluster over from somebody who holds it
-// and gives no sign of life.
-type Taker interface {
-	// TakeOver lets the next Start or ResumeRun take the lease that was seen
-	// over, and answers at once.
-	TakeOver(seen *engine.LockedError)
-}
-
-// Watcher is a Backend that can follow a run that another process has under way.
-type Watcher interface {
-	// Watch follows the run until it ends or the wizard does. Run.Stop asks the other
-	// process to stop it, where that is one of this machine; nothing else can be done
-	// to the run.
-	Watch(ctx context.Context, id string) (Run, engine.Plan, error)
-}
-
-// Run is an execution under way or ended; FromEngine makes one of the engine's.
-// No method but Wait blocks.
-type Run interface {
-	ID() string
+// Feed is what a run has said so far.
+type Feed interface {
 	// Since returns at most limit events from the cursor on, oldest first, and
 	// the next cursor. The first cursor is 0.
 	Since(cursor uint64, limit int) ([]engine.Event, uint64)
@@ -131,6 +91,18 @@ type Run interface {
 	Output(node string, cursor uint64, limit int) ([]engine.OutputLine, uint64)
 	// LastByte is when the node last gave a sign of life, zero if never.
 	LastByte(node string) time.Time
+}
+
+// Run is an execution under way or ended; FromEngine makes one of the engine's.
+// No method but Wait blocks.
+type Run interface {
+	Feed
+	Control
+}
+
+// Control steers a run, and tells its end.
+type Control interface {
+	ID() string
 	// Pause stops before the next stage until Continue; Pausing reports
 	// whether that is wanted.
 	Pause()
@@ -148,34 +120,20 @@ type Run interface {
 }
 
 // FromEngine is a run of the engine as the wizard sees it.
-func FromEngine(r *engine.Run) Run { return engineRun{r} }
+func FromEngine(r *engine.Run) Run { return engineRun{r, r.Feed()} }
 
-type engineRun struct{ *engine.Run }
-
-func (r engineRun) Since(cursor uint64, limit int) ([]engine.Event, uint64) {
-	return r.Feed().Since(cursor, limit)
+type engineRun struct {
+	Control
+	Feed
 }
-
-func (r engineRun) Output(node string, cursor uint64, limit int) ([]engine.OutputLine, uint64) {
-	return r.Feed().Output(node, cursor, limit)
-}
-
-func (r engineRun) LastByte(node string) time.Time { return r.Feed().LastByte(node) }
 
 // FromWatched is a run of another process as the wizard sees it.
-func FromWatched(w *engine.Watched) Run { return watchedRun{w} }
+func FromWatched(w *engine.Watched) Run { return watchedRun{w, w.Feed()} }
 
-type watchedRun struct{ *engine.Watched }
-
-func (r watchedRun) Since(cursor uint64, limit int) ([]engine.Event, uint64) {
-	return r.Feed().Since(cursor, limit)
+type watchedRun struct {
+	*engine.Watched
+	Feed
 }
-
-func (r watchedRun) Output(node string, cursor uint64, limit int) ([]engine.OutputLine, uint64) {
-	return r.Feed().Output(node, cursor, limit)
-}
-
-func (r watchedRun) LastByte(node string) time.Time { return r.Feed().LastByte(node) }
 
 // Pause, Continue and Abort are for the process that runs it.
 func (watchedRun) Pause()        {}

@@ -7,7 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 )
 
-// Seated is the Backend of a trainee whose drill a trainer hosts. He has the drill and nothing else of this machine.
+// Seated connects a trainee to the trainer who hosts his drill. He has the drill and nothing else of this machine.
 type Seated interface {
 	// Heard answers at once: what the trainer had said before this wizard was opened.
 	Heard() drills.Word

@@ -7,7 +7,7 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// Guide is a Backend that can accompany a runbook, which the operator performs by hand.
+// Guide accompanies a runbook, which the operator performs by hand.
 type Guide interface {
 	// PlanAgain makes a manual plan from fresh facts, with the phrases that were typed, by the IDs of their checks.
 	PlanAgain(ctx context.Context, p engine.Plan, overrides map[string]string) (engine.Plan, error)

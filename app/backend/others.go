@@ -1,19 +1,6 @@
 package backend
 
-import (
-	"context"
-
-	"github.com/novatui/novatui/assets/msg"
-)
-
-// Finder is a Backend that can find the members of etcd on machines that nobody named.
-type Finder interface {
-	// Others asks the connected nodes for the rest of their cluster.
-	Others(ctx context.Context) (Others, error)
-	// Join makes the nodes of o.Nodes the cluster, and answers at once. Nothing else may be
-	// asked of the Backend meanwhile.
-	Join(o Others) (ClusterInfo, error)
-}
+import "github.com/novatui/novatui/assets/msg"
 
 // Others is the rest of a cluster of which only some nodes were named. Without Found and
 // Alone, there is nothing to say.

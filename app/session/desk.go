@@ -27,7 +27,7 @@ import (
 // connections, but for the shell, which needs the terminal.
 type Desk struct {
 	*Session
-	questions *Questions
+	*Questions
 
 	mu    sync.Mutex
 	plans map[string]engine.Plan // of the runs begun here, by run
@@ -55,26 +55,13 @@ type Desk struct {
 	over atomic.Bool
 }
 
-var (
-	_ backend.Taker       = (*Desk)(nil)
-	_ backend.Watcher     = (*Desk)(nil)
-	_ backend.Finder      = (*Desk)(nil)
-	_ backend.Preparer    = (*Desk)(nil)
-	_ backend.LossChecker = (*Desk)(nil)
-)
-
 // NewDesk makes one that hands the session's questions to the wizard.
 func NewDesk(s *Session, questions *Questions) *Desk {
-	return &Desk{Session: s, questions: questions, plans: map[string]engine.Plan{}}
+	return &Desk{Session: s, Questions: questions, plans: map[string]engine.Plan{}}
 }
 
-// Cluster implements backend.Backend.
-func (d *Desk) Cluster() backend.ClusterInfo { return d.info() }
-
-// NextQuestion implements backend.Backend.
-func (d *Desk) NextQuestion(ctx context.Context) (backend.Question, error) {
-	return d.questions.NextQuestion(ctx)
-}
+// Monitor returns the collector for the nodes that there are now.
+func (d *Desk) Monitor() backend.Monitor { return d.collector }
 
 // Collect implements backend.Backend.
 func (d *Desk) Collect(ctx context.Context) (etcdops.Facts, etcdops.Verdict, []workflows.Assessed, error) {
@@ -207,7 +194,7 @@ func (d *Desk) Unfinished(ctx context.Context) ([]engine.RunInfo, error) {
 	return elsewhere.ListUnfinished(d.Session), nil
 }
 
-// Watch implements backend.Watcher.
+// Watch implements backend.Backend.
 func (d *Desk) Watch(ctx context.Context, id string) (backend.Run, engine.Plan, error) {
 	runs, err := d.Unfinished(ctx)
 	if err != nil {
@@ -230,7 +217,7 @@ func (d *Desk) Watch(ctx context.Context, id string) (backend.Run, engine.Plan, 
 	return backend.FromWatched(run), plan, nil
 }
 
-// TakeOver implements backend.Taker.
+// TakeOver implements backend.Backend.
 func (d *Desk) TakeOver(seen *engine.LockedError) { d.over.Store(seen.Token != "") }
 
 // ResumeRun implements backend.Backend.

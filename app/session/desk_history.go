@@ -13,8 +13,6 @@ import (
 	"github.com/novatui/novatui/workflows/report/runhistory"
 )
 
-var _ runhistory.Source = (*Desk)(nil)
-
 // ListRuns implements runhistory.Source. It asks only nodes that are connected, so that it opens no login prompt.
 func (d *Desk) ListRuns(ctx context.Context, askNodes bool) runhistory.History {
 	history := runhistory.History{Dir: d.Dirs.Runs(), NodesAsked: askNodes}

@@ -21,15 +21,13 @@ type offlineDesk struct {
 	assessed []workflows.Assessed
 }
 
-// NewOfflineDesk returns a backend that shows the diagnosis of a bundle, and its plans.
-func NewOfflineDesk(saved *bundle.Bundle) backend.Offline {
+// NewOfflineDesk returns what shows the diagnosis of a bundle, and its plans.
+func NewOfflineDesk(saved *bundle.Bundle) backend.Services {
 	verdict, assessed := saved.Diagnose()
-	return offlineDesk{saved, verdict, assessed}
-}
-
-// Recording implements backend.Offline.
-func (d offlineDesk) Recording() backend.Recording {
-	return backend.Recording{At: d.saved.Facts.CollectedAt, Runs: d.saved.Runs, Difference: d.saved.DescribeDifference(d.verdict)}
+	return backend.Services{
+		Backend:   offlineDesk{saved, verdict, assessed},
+		Recording: &backend.Recording{At: saved.Facts.CollectedAt, Runs: saved.Runs, Difference: saved.DescribeDifference(verdict)},
+	}
 }
 
 // Cluster implements backend.Backend.
@@ -120,3 +118,24 @@ func (offlineDesk) Shell(context.Context, string) (backend.Shell, error) {
 func (offlineDesk) Save(context.Context, string, []byte) (string, error) {
 	return "", bundle.ErrOffline
 }
+
+// ReplaceHostKeys implements backend.Backend.
+func (offlineDesk) ReplaceHostKeys(context.Context) error { return bundle.ErrOffline }
+
+// Others implements backend.Backend.
+func (offlineDesk) Others(context.Context) (backend.Others, error) {
+	return backend.Others{}, bundle.ErrOffline
+}
+
+// Join implements backend.Backend.
+func (offlineDesk) Join(backend.Others) (backend.ClusterInfo, error) {
+	return backend.ClusterInfo{}, bundle.ErrOffline
+}
+
+// Watch implements backend.Backend.
+func (offlineDesk) Watch(context.Context, string) (backend.Run, engine.Plan, error) {
+	return nil, engine.Plan{}, bundle.ErrOffline
+}
+
+// TakeOver implements backend.Backend. No run begins that could take anything over.
+func (offlineDesk) TakeOver(*engine.LockedError) {}

@@ -25,7 +25,7 @@ type lossCheck struct {
 	cancel  context.CancelFunc
 }
 
-// CheckLoss implements backend.LossChecker.
+// CheckLoss is that of backend.Services.
 func (d *Desk) CheckLoss(ctx context.Context, r backend.PlanRequest) (dataloss.Statement, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

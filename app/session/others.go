@@ -31,7 +31,7 @@ const (
 	ResolveTime = 2 * time.Second
 )
 
-// Others implements backend.Finder.
+// Others implements backend.Backend.
 func (s *Session) Others(ctx context.Context) (backend.Others, error) {
 	if s.cluster.Path != "" || s.Whole {
 		return backend.Others{}, nil
@@ -151,7 +151,7 @@ func resolved(ctx context.Context, f etcdops.Facts) map[string][]string {
 // ErrNames says that a name would mean another node than before.
 var ErrNames = errors.New("the nodes that were found change the names of those that were given")
 
-// Join implements backend.Finder. The connections that are open stay.
+// Join implements backend.Backend. The connections that are open stay.
 func (s *Session) Join(o backend.Others) (backend.ClusterInfo, error) {
 	c, err := inventory.FromNodes(o.Nodes)
 	if err != nil {
@@ -174,11 +174,11 @@ func (s *Session) Join(o backend.Others) (backend.ClusterInfo, error) {
 	}
 	s.collects()
 	s.prober.ahead.Store(nil)
-	return s.info(), err
+	return s.Cluster(), err
 }
 
-// info is the cluster as the wizard shows it.
-func (s *Session) info() backend.ClusterInfo {
+// Cluster is the cluster as the wizard shows it.
+func (s *Session) Cluster() backend.ClusterInfo {
 	info := InfoOf(s.cluster)
 	info.Drill, info.StateDir, info.Login = s.Led.Drill, string(s.Dirs), s.conns.loginWords()
 	info.Flags = s.origin().Flags()

@@ -255,3 +255,17 @@ func (s *Session) ReadPrefixes(ctx context.Context, f etcdops.Facts, of etcdops.
 func (s *Session) IndexAt(ctx context.Context, f etcdops.Facts, revision int64) (etcddb.Index, error) {
 	return s.collector.IndexAt(ctx, f, revision)
 }
+
+// ReadLiveKey returns the value that the cluster serves for a key, or nil if it has none.
+func (s *Session) ReadLiveKey(ctx context.Context, key string) ([]byte, error) {
+	f, err := s.LastFacts(ctx)
+	if err != nil {
+		return nil, err
+	}
+	served, ok := f.Served()
+	if !ok {
+		return nil, msg.Error{Msg: msg.M("ui.snapshots.diff.no-member")}
+	}
+	n, _ := f.NodeByName(served.Node)
+	return s.collector.ReadKey(ctx, n, key)
+}

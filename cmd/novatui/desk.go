@@ -3,10 +3,10 @@ package main
 import (
 	"context"
 	"errors"
+	"github.com/novatui/novatui/app/backend"
 	"slices"
 	"sync"
 
-	"github.com/novatui/novatui/app/backend/feature"
 	"github.com/novatui/novatui/app/backend/snapshotbrowser"
 	"github.com/novatui/novatui/app/practice/drill"
 	"github.com/novatui/novatui/remote/inventory"
@@ -15,7 +15,6 @@ import (
 // desk is the session as the wizard works with it, with a shell on the terminal that shows the wizard.
 type desk struct {
 	*drill.Backend
-	*snapshotbrowser.Browser
 	term *terminal
 	// login and commands are for the palette.
 	login    *etcdLogin
@@ -23,10 +22,23 @@ type desk struct {
 	sum      string // of the cluster file when it was read
 }
 
-var _ feature.Complete = (*desk)(nil)
+// listServices returns all that the wizard can do with a live cluster.
+func (d *desk) listServices(browser *snapshotbrowser.Browser) backend.Services {
+	services := backend.Services{
+		Backend: d, Monitor: d.Monitor, FileChanged: d.hasFileChanged, CheckLoss: d.CheckLoss,
+		Preparer: d, Guide: d, History: d, Launcher: d, Browser: browser, Files: browser,
+	}
+	if d.Training != nil {
+		services.Trainer = d
+	}
+	if place, sits := d.term.env.seat(); sits {
+		services.Seat = &traineeSeat{seat: place}
+	}
+	return services
+}
 
-// Changed implements backend.Rereader.
-func (d *desk) Changed() (bool, error) {
+// hasFileChanged is backend.Services.FileChanged.
+func (d *desk) hasFileChanged() (bool, error) {
 	path := d.Inventory().Path
 	if path == "" || d.Led.Drill != "" || inventory.Sum(path) == d.sum {
 		return false, nil

@@ -18,7 +18,6 @@ import (
 
 	"github.com/creack/pty"
 
-	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/app/practice/classroom"
 	"github.com/novatui/novatui/app/practice/lab/etcdnode"
 	"github.com/novatui/novatui/test/testkit/labtest"
@@ -197,8 +196,7 @@ func TestHostRefuses(t *testing.T) {
 // TestNoShellInASeat: the lab's nodes are this machine.
 func TestNoShellInASeat(t *testing.T) {
 	d := &desk{term: &terminal{env: []string{classroom.SeatVariable + "=" + t.TempDir()}}}
-	var b backend.Backend = &seatedDesk{desk: d}
-	if shell, err := b.Shell(t.Context(), "master-1"); err == nil || shell != nil {
+	if shell, err := d.Shell(t.Context(), "master-1"); err == nil || shell != nil {
 		t.Errorf("%v, %v", shell, err)
 	}
 	if command, err := d.PrepareCommand(t.Context(), "novatui version", "en"); !errors.Is(err, errors.ErrUnsupported) {

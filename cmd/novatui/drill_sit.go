@@ -10,7 +10,6 @@ import (
 	"os"
 	"regexp"
 
-	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/app/practice/classroom"
 	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/app/session/runner"
@@ -90,24 +89,21 @@ func (o *drillOptions) play(ctx context.Context, place classroom.Seat, assigned 
 	return err
 }
 
-// seatedDesk is the desk of a trainee who sits with a trainer.
-type seatedDesk struct {
-	*desk
+// traineeSeat is the link of a trainee to the trainer.
+type traineeSeat struct {
 	seat classroom.Seat
 	told []byte
 }
 
-var _ backend.Seated = (*seatedDesk)(nil)
-
 // Heard implements backend.Seated.
-func (d *seatedDesk) Heard() drills.Word {
+func (d *traineeSeat) Heard() drills.Word {
 	seen, _, _ := d.seat.ReadProgress() // without it the trainer's last word is heard again
 	return seen.Heard
 }
 
 // Tell implements backend.Seated. What has not changed is not written again, and what cannot be written is tried again
 // with the next look: the trainer's word counts all the same.
-func (d *seatedDesk) Tell(_ context.Context, s drills.Seen) (drills.Word, error) {
+func (d *traineeSeat) Tell(_ context.Context, s drills.Seen) (drills.Word, error) {
 	b, err := json.Marshal(s)
 	if err == nil && !bytes.Equal(b, d.told) && d.seat.WriteProgress(s) == nil {
 		d.told = b

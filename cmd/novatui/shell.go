@@ -191,8 +191,6 @@ func (w plainWriter) Write(b []byte) (int, error) {
 	return len(b), err
 }
 
-var _ backend.Guide = (*desk)(nil)
-
 // rootShells are the commands for root's shell, by the program that makes a node's commands root's.
 var rootShells = map[string]string{"sudo": "exec sudo -i", "doas": "exec doas -s", "su": "exec su -"}
 

@@ -8,7 +8,6 @@ import (
 	"sync"
 
 	"github.com/novatui/novatui/app/audit/runevents"
-	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/app/backend/snapshotbrowser"
 	"github.com/novatui/novatui/app/practice/drill"
 	"github.com/novatui/novatui/app/session"
@@ -83,19 +82,15 @@ func (w *wizard) wizardOn(ctx context.Context, cluster inventory.Cluster, traini
 	}
 	d := &desk{term: w.term, login: w.sessions.login, commands: w.commands, sum: inventory.Sum(cluster.Path)}
 	d.Backend = &drill.Backend{Desk: session.NewDesk(s, questions), Training: training}
-	d.Browser = snapshotbrowser.New(d.Desk, func(action runevents.Action, completed bool) {
+	browser := snapshotbrowser.New(d.Desk, func(action runevents.Action, completed bool) {
 		if err := appendSecretAccess(w.term, s, action, completed); err != nil {
 			warnings.add("novatui", msg.M("events.record.failed", "error", err.Error()))
 		}
 	})
 	screen := w.term.screen()
 	screen.List = listed
-	var shown backend.Backend = d
-	if place, sits := w.term.env.seat(); sits {
-		shown = &seatedDesk{desk: d, seat: place}
-	}
-	err := ui.Run(ctx, shown, screen)
-	d.WaitForCleanup()
+	err := ui.Run(ctx, d.listServices(browser), screen)
+	browser.WaitForCleanup()
 	for _, kept := range warnings.all() {
 		w.term.warn(kept.node, kept.text)
 	}

@@ -3,7 +3,6 @@
 package monitor
 
 import (
-	"context"
 	"math"
 	"slices"
 	"time"
@@ -13,15 +12,6 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
-
-// Source is a backend of the wizard that can be polled. Its methods may block, and change nothing in etcd.
-type Source interface {
-	PollEndpoint(ctx context.Context, n nodeops.NodeFacts) nodeops.EndpointFacts
-	PollService(ctx context.Context, n nodeops.NodeFacts) nodeops.ServiceFacts
-	PollReadyz(ctx context.Context, n nodeops.NodeFacts) nodeops.ReadyzFacts
-	ReadMetrics(ctx context.Context, n nodeops.NodeFacts) ([]byte, error)
-	MeasureUsage(ctx context.Context, n nodeops.NodeFacts) etcdops.UsageFacts
-}
 
 const (
 	// Step is the time between two values of a series.

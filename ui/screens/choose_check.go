@@ -50,8 +50,7 @@ func (c *Choose) buildRequest(a fix) backend.PlanRequest {
 // checkLoss starts the recovery that the list offers, once for each situation, and ends that of an earlier one.
 func (c *Choose) checkLoss() (cmd tea.Cmd) {
 	s, list := c.s, c.options()
-	checker := s.features().LossChecker
-	if checker == nil || s.Top() != c.owner || c.planning != 0 || c.pane != 0 || s.CollectErr != nil {
+	if s.Back.CheckLoss == nil || s.Top() != c.owner || c.planning != 0 || c.pane != 0 || s.CollectErr != nil {
 		return nil
 	}
 	var req backend.PlanRequest
@@ -71,7 +70,7 @@ func (c *Choose) checkLoss() (cmd tea.Cmd) {
 	check := &lossCheck{situation: situation}
 	req.Progress = s.recovery.restart()
 	cmd, check.cancel = s.DoCancellable(func(ctx context.Context) tea.Msg {
-		loss, err := checker.CheckLoss(ctx, req)
+		loss, err := s.Back.CheckLoss(ctx, req)
 		if err != nil {
 			loss = dataloss.Statement{Bounds: dataloss.Bounds{Kind: dataloss.Unknown}, Reason: msg.M("loss.check.failed", "why", engine.Explain(err))}
 		}

@@ -37,7 +37,7 @@ func (s *Wizard) pickFile(rebuild bool) tea.Cmd {
 
 // offersFiles reports whether there is a file picker. A drill has none: it may run on a trainer's machine.
 func (s *Wizard) offersFiles() bool {
-	return s.features().Files != nil && s.Info.Drill == "" && s.HasEtcdAccess()
+	return s.Back.Files != nil && s.Info.Drill == "" && s.HasEtcdAccess()
 }
 
 // listSnapshots searches for snapshots once a restore is selected: the search reads files on every node.

@@ -13,13 +13,13 @@ type hostKeysReplaced struct{ err error }
 func hasChangedKey(l *link) bool { return l.err != nil && kind(l.err) == "host-key-changed" }
 
 func (c *Connect) canReplaceKeys() bool {
-	return c.s.features().HostKeys != nil && !c.replacing && slices.ContainsFunc(c.links, hasChangedKey)
+	return !c.replacing && slices.ContainsFunc(c.links, hasChangedKey)
 }
 
 func (c *Connect) replaceKeys() tea.Cmd {
 	c.replacing = true
 	return c.s.Do(func(ctx context.Context) tea.Msg {
-		return hostKeysReplaced{c.s.features().HostKeys.ReplaceHostKeys(ctx)}
+		return hostKeysReplaced{c.s.Back.ReplaceHostKeys(ctx)}
 	})
 }
 

@@ -65,14 +65,13 @@ func (c *Connect) askNodes() tea.Cmd {
 // find asks the connected nodes for the rest of their cluster; nil where that is done, or
 // cannot be done. Nothing else is asked of the backend until it is decided.
 func (c *Connect) find() tea.Cmd {
-	finder := c.s.features().Finder
-	if finder == nil || c.finding != unsought || c.finds >= maxFinds {
+	if c.finding != unsought || c.finds >= maxFinds {
 		return nil
 	}
 	c.finding, c.others = finds, backend.Others{}
 	c.finds++
 	return c.s.Do(func(ctx context.Context) tea.Msg {
-		o, err := finder.Others(ctx)
+		o, err := c.s.Back.Others(ctx)
 		return othersFound{o, err}
 	})
 }
@@ -139,9 +138,9 @@ func (c *Connect) foundLines(w int) []string {
 
 // join takes the nodes that were found into the cluster.
 func (c *Connect) join() tea.Cmd {
-	finder, o := c.s.features().Finder, c.others
+	o := c.others
 	return c.s.Do(func(context.Context) tea.Msg {
-		info, err := finder.Join(o)
+		info, err := c.s.Back.Join(o)
 		return othersJoined{info, err}
 	})
 }

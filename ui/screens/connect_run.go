@@ -64,13 +64,12 @@ func (a *runActions) planRollback(id string) tea.Cmd {
 
 // watch follows a run of another process.
 func (a *runActions) watch(r engine.RunInfo) tea.Cmd {
-	watcher := a.s.features().Watcher
-	if watcher == nil || a.attaching != "" {
+	if a.attaching != "" {
 		return nil
 	}
 	a.attaching = r.ID
 	return a.s.Do(func(ctx context.Context) tea.Msg {
-		run, plan, err := watcher.Watch(ctx, r.ID)
+		run, plan, err := a.s.Back.Watch(ctx, r.ID)
 		return watching{by: a, run: run, plan: plan, here: r.Holder == nil, err: err}
 	})
 }

@@ -38,7 +38,7 @@ func (d *Diagnose) buildDashboard() dashboard.View {
 		Renderer: dashboard.Renderer{Painter: s.paint(), Now: s.readClusterClock()},
 		Facts:    status.Facts, Verdict: s.Verdict, Monitor: &p.Monitor, Events: s.listEvents(),
 		Selected: max(0, slices.IndexFunc(status.Facts.Nodes, func(n nodeops.NodeFacts) bool { return n.Node == selected.node })),
-		Usage:    p.usage, UsageAt: p.usageAt, HasTabs: s.features().Monitor != nil && s.Info.Drill == "", Measuring: p.inFlight[pollKey{kind: pollUsage}],
+		Usage:    p.usage, UsageAt: p.usageAt, HasTabs: s.Back.Monitor != nil && s.Info.Drill == "", Measuring: p.inFlight[pollKey{kind: pollUsage}],
 		Warnings: slices.Concat(s.Verdict.StarVault.Warnings(), []msg.Msg{s.Verdict.Second, s.Verdict.Uninspected.Note}, s.Verdict.Threats),
 	}
 	if v.Usage.Node == "" {

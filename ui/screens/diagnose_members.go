@@ -88,13 +88,12 @@ func (d *Diagnose) IsWaiting() bool { return !d.s.HaveFacts && d.s.CollectErr ==
 
 // renderProbed returns the nodes while there is no diagnosis yet, each with its state as soon as it has been probed.
 func (d *Diagnose) renderProbed(w int) []string {
-	source := d.s.features().Probes
-	if source == nil {
+	if d.s.Back.Monitor == nil {
 		return nil
 	}
 	var probed etcdops.Facts
 	if d.s.collecting {
-		probed.Nodes = monitor.ShareQuotaAlarm(source.ListProbedNodes(d.s.lookingAt))
+		probed.Nodes = monitor.ShareQuotaAlarm(d.s.Back.Monitor().ListProbedNodes(d.s.lookingAt))
 	}
 	var rows [][]cell
 	for _, node := range d.s.NodeNames() {

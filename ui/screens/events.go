@@ -140,7 +140,7 @@ func (t *eventsTab) startUndelete(e monitor.Event, command string) tea.Cmd {
 
 // formatUndelete returns the command that recovers the object of a deletion; nothing for other events.
 func (t *eventsTab) formatUndelete(e monitor.Event) string {
-	source := t.s.features().Snapshots
+	source := t.s.Back.Browser
 	kind, name := strings.ToLower(e.Deleted.Kind), strings.TrimPrefix(e.Deleted.Namespace+"/"+e.Deleted.Name, "/")
 	// Any user of the cluster can choose a name, and it must not become a flag.
 	if !e.IsDeletion() || source == nil || strings.HasPrefix(kind, "-") || strings.HasPrefix(name, "-") {

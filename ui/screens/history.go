@@ -47,9 +47,9 @@ type runsListed struct {
 	list    runhistory.History
 }
 
-// NewHistory returns the History screen. The session's backend must be a runhistory.Source.
+// NewHistory returns the History screen. It needs Services.History.
 func NewHistory(s *Wizard) Screen {
-	h := &historyTab{Query: newRunQuery(s), s: s, source: s.features().History}
+	h := &historyTab{Query: newRunQuery(s), s: s, source: s.Back.History}
 	h.actions = runActions{s: s, owner: h}
 	return h
 }
@@ -180,7 +180,7 @@ func (h *historyTab) perform(action runhistory.Action, run runhistory.Run) tea.C
 	case runhistory.Rollback:
 		return h.actions.planRollback(run.ID)
 	case runhistory.Replay: // It prints to a terminal of its own.
-		if h.s.features().Launcher != nil {
+		if h.s.Back.Launcher != nil {
 			return launch.Run(run.FormatCommand(action))
 		}
 		return overlay.Copied(run.FormatCommand(action))

@@ -63,15 +63,14 @@ func refusal(s *Wizard, title msg.Msg, err error) overlay.Overlay {
 // its name was typed; again is then what was refused.
 func refused(s *Wizard, title msg.Msg, err error, again func() tea.Cmd) overlay.Overlay {
 	var held *engine.LockedError
-	taker := s.features().Taker
-	if !errors.As(err, &held) || !held.Stale || taker == nil {
+	if !errors.As(err, &held) || !held.Stale {
 		return refusal(s, title, err)
 	}
 	field := overlay.Field{Label: msg.M("ui.confirm.name", "cluster", s.Info.Name), Want: s.Info.Name}
 	return overlay.NewConfirm(s.Kit, msg.M("ui.takeover.title"), func(w int) []string {
 		return append(s.paint().Paragraph(theme.Warn, engine.Explain(held), w, 8), s.paint().Paragraph(theme.Plain, msg.M("ui.takeover.text"), w, 4)...)
 	}, []overlay.Field{field}, func([]string) tea.Cmd {
-		taker.TakeOver(held)
+		s.Back.TakeOver(held)
 		return again()
 	})
 }

@@ -103,7 +103,7 @@ func (s *Wizard) handlePolls(m tea.Msg) tea.Cmd {
 
 // pollMembers polls each member by itself, so that one that hangs delays no other. A run polls for itself.
 func (s *Wizard) pollMembers() tea.Cmd {
-	source := s.features().Monitor
+	source := s.Back.Monitor
 	if source == nil || !s.HaveFacts || s.Running || s.Graded() {
 		return nil
 	}
@@ -114,7 +114,7 @@ func (s *Wizard) pollMembers() tea.Cmd {
 			continue
 		}
 		cmds = append(cmds, s.startPoll(pollKey{n.Node, pollEndpoint}, func(ctx context.Context) recordFunc {
-			e := source.PollEndpoint(ctx, n)
+			e := source().PollForScreen(ctx, n)
 			return func() bool {
 				if e.Healthy {
 					s.served.record(n.Node, timeline.Span{From: at, To: at})
@@ -124,7 +124,7 @@ func (s *Wizard) pollMembers() tea.Cmd {
 		}))
 		if p.ticks%int(monitor.Step/time.Second) == 0 && n.Endpoint.Answers {
 			cmds = append(cmds, s.startPoll(pollKey{n.Node, pollMetrics}, func(ctx context.Context) recordFunc {
-				metrics, err := source.ReadMetrics(ctx, n)
+				metrics, err := source().ReadMetrics(ctx, n)
 				fsyncs, ok := monitor.ParseFsyncs(metrics)
 				return func() bool { p.RecordFsyncs(n.Node, fsyncs, ok && err == nil); return false }
 			}))
@@ -132,13 +132,13 @@ func (s *Wizard) pollMembers() tea.Cmd {
 		// A member that is down refuses connections in the same way, whatever its service does.
 		if p.ticks%int(monitor.Step/time.Second) == 0 && !n.Endpoint.Answers && n.Service.Installed() {
 			cmds = append(cmds, s.startPoll(pollKey{n.Node, pollService}, func(ctx context.Context) recordFunc {
-				service := source.PollService(ctx, n)
+				service := source().PollService(ctx, n)
 				return func() bool { p.RecordService(n.Node, at, service); return false }
 			}))
 		}
 		if p.ticks%readyzEvery == readyzEvery-1 && n.Readyz.Asked {
 			cmds = append(cmds, s.startPoll(pollKey{n.Node, pollReadyz}, func(ctx context.Context) recordFunc {
-				r := source.PollReadyz(ctx, n)
+				r := source().Readyz(ctx, n.Node)
 				return func() bool { p.RecordReadyz(n.Node, at, r); return false }
 			}))
 		}
@@ -149,14 +149,14 @@ func (s *Wizard) pollMembers() tea.Cmd {
 
 // measureUsage has the agent on a node find out what fills its database.
 func (s *Wizard) measureUsage(node string) tea.Cmd {
-	source := s.features().Monitor
+	source := s.Back.Monitor
 	n, found := s.polls().UpdateFacts(s.Facts).NodeByName(node)
 	if source == nil || !found {
 		return nil
 	}
 	p, at := s.polls(), s.Now()
 	return s.startPoll(pollKey{kind: pollUsage}, func(ctx context.Context) recordFunc {
-		usage := source.MeasureUsage(ctx, n)
+		usage := source().MeasureUsage(ctx, n)
 		return func() bool { p.usage, p.usageAt = usage, at; return true }
 	})
 }
@@ -174,7 +174,7 @@ func (s *Wizard) chooseRefreshInterval() time.Duration {
 	if s.repair.decision == workflows.Settle && s.CollectErr == nil {
 		return workflows.SettleInterval
 	}
-	if s.features().Monitor == nil || !s.HaveFacts || s.CollectErr != nil {
+	if s.Back.Monitor == nil || !s.HaveFacts || s.CollectErr != nil {
 		return refreshEvery
 	}
 	switch status := s.EvaluateStatus(); {
@@ -198,7 +198,7 @@ func (s *Wizard) RenderStatusBand(w int) string {
 		return ""
 	}
 	staleAfter := 3 * refreshEvery
-	if s.features().Monitor != nil && slices.ContainsFunc(s.Facts.Nodes, monitor.CanPoll) {
+	if s.Back.Monitor != nil && slices.ContainsFunc(s.Facts.Nodes, monitor.CanPoll) {
 		staleAfter = dashboard.StaleAfter
 	}
 	return dashboard.Renderer{Painter: s.paint(), Now: s.readClusterClock(), Saved: s.IsOffline()}.RenderBand(s.EvaluateStatus(), staleAfter, w)

@@ -41,7 +41,7 @@ type (
 
 // watchDeletions keeps one watch open on a healthy member. There is none during a run: etcd would wait for it to stop.
 func (s *Wizard) watchDeletions() tea.Cmd {
-	source, w := s.features().Deletions, s.deletions
+	source, w := s.Back.Monitor, s.deletions
 	if source == nil {
 		return nil
 	}
@@ -59,7 +59,7 @@ func (s *Wizard) watchDeletions() tea.Cmd {
 	}
 	next := &deletionWatch{node: healthy[0].Node}
 	cmd, cancel := s.DoCancellable(func(ctx context.Context) tea.Msg {
-		return watchEnded{next, source.WatchDeletions(ctx, healthy[0], func(ids []kubeobject.Object) { s.Send(objectsDeleted{next, ids}) })}
+		return watchEnded{next, source().WatchDeletions(ctx, healthy[0], func(ids []kubeobject.Object) { s.Send(objectsDeleted{next, ids}) })}
 	})
 	s.deletions, next.cancel = next, cancel
 	return cmd

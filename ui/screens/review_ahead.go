@@ -2,11 +2,11 @@ package screens
 
 import (
 	"context"
+	"github.com/novatui/novatui/app/backend"
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/novatui/novatui/app/backend/feature"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/theme"
@@ -36,7 +36,7 @@ func (r *Review) prepared(m prepared) {
 // prepare lets the nodes begin with what costs nothing, where the plan has something like that.
 func (r *Review) prepare() tea.Cmd {
 	r.ahead, r.s.Preparing = ahead{}, false
-	back := r.s.features().Preparer
+	back := r.s.Back.Preparer
 	if back == nil || !back.Prepares(r.plan) {
 		return nil
 	}
@@ -48,16 +48,13 @@ func (r *Review) prepare() tea.Cmd {
 // withdraw takes it away again.
 func (r *Review) withdraw() {
 	r.ahead, r.s.Preparing = ahead{}, false
-	if back := r.s.features().Preparer; back != nil {
+	if back := r.s.Back.Preparer; back != nil {
 		back.Withdraw()
 	}
 }
 
 // describeUpload returns the progress bar of an upload that runs while its plan is read, or nothing if there is none.
-func describeUpload(t *theme.Theme, source feature.Stager) msg.Msg {
-	if source == nil {
-		return msg.Msg{}
-	}
+func describeUpload(t *theme.Theme, source backend.Preparer) msg.Msg {
 	percent, uploading := measureUpload(source.ListStagingEvents())
 	if !uploading {
 		return msg.Msg{}

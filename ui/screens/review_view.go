@@ -56,7 +56,7 @@ func (r *Review) buildView() planView {
 	case r.searching:
 		v.busy = msg.M("ui.snapshots.busy.who")
 	case r.ahead.under:
-		v.busy = describeUpload(r.s.T, r.s.features().Stager)
+		v.busy = describeUpload(r.s.T, r.s.Back.Preparer)
 	}
 	return v
 }

@@ -23,7 +23,7 @@ type changesFound struct {
 
 // listAuditKeys returns the key that searches the audit logs, if the plan restores a snapshot.
 func (r *Review) listAuditKeys() keys.Map {
-	if _, restores := workflows.LostSince(r.plan); !restores || r.s.features().Auditor == nil {
+	if _, restores := workflows.LostSince(r.plan); !restores || r.s.Back.Browser == nil {
 		return nil
 	}
 	return keys.Map{{Action: keys.Who, Help: "ui.snapshots.key.who", Foot: true}}
@@ -35,7 +35,7 @@ func (r *Review) searchAuditLogs() tea.Cmd {
 		return nil
 	}
 	r.searching = true
-	auditor, plan := r.s.features().Auditor, r.plan
+	auditor, plan := r.s.Back.Browser, r.plan
 	since, _ := workflows.LostSince(r.plan)
 	return r.s.Do(func(ctx context.Context) tea.Msg {
 		found, err := auditor.ListLostChanges(ctx, since, workflows.SnapshotWrittenAt(plan))

@@ -12,7 +12,6 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/app/backend"
-	"github.com/novatui/novatui/app/backend/feature"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/monitor"
@@ -81,7 +80,7 @@ type Waiter interface{ IsWaiting() bool }
 // Wizard is what all screens share. It belongs to the program's Update.
 type Wizard struct {
 	overlay.Kit
-	Back     backend.Backend
+	Back     backend.Services
 	Info     backend.ClusterInfo
 	Overlays overlay.Stack
 	Listed   bool // there is a list of clusters to go back to
@@ -256,12 +255,11 @@ func (s *Wizard) LookAgain() tea.Cmd {
 		s.dropLossCheck()
 	}
 	look := s.Collect()
-	file := s.features().Rereader
-	if file == nil || s.Running {
+	if s.Back.FileChanged == nil || s.Running {
 		return look
 	}
 	return tea.Batch(look, s.Do(func(context.Context) tea.Msg {
-		switch changed, err := file.Changed(); {
+		switch changed, err := s.Back.FileChanged(); {
 		case err != nil:
 			return fileUnusable{err}
 		case changed:
@@ -389,6 +387,3 @@ func errText(err error) msg.Msg {
 	}
 	return msg.M("ui.error.plain", "error", err.Error())
 }
-
-// features returns what the backend can do. It is not stored, because Back may be assigned at any time.
-func (s *Wizard) features() feature.Set { return feature.Resolve(s.Back) }

@@ -18,8 +18,6 @@ import (
 	"github.com/novatui/novatui/etcdops/data/objects"
 )
 
-var _ snapshotview.Historian = (*Browser)(nil)
-
 func (b *Browser) newReplay(f snapshotview.File, progress snapshotview.Progress) pointintime.Request {
 	r := pointintime.Request{Session: b.desk.Session, Dirs: b.desk.Dirs, Name: f.Name(), Progress: progress}
 	if f.Node == "" {
@@ -28,7 +26,7 @@ func (b *Browser) newReplay(f snapshotview.File, progress snapshotview.Progress)
 	return r
 }
 
-// ReadHistory implements snapshotview.Historian.
+// ReadHistory implements snapshotview.Source.
 func (b *Browser) ReadHistory(ctx context.Context, f snapshotview.File, progress snapshotview.Progress) (h snapshotview.History, err error) {
 	if err := b.lock(ctx); err != nil {
 		return h, err
@@ -58,7 +56,7 @@ func (b *Browser) ReadHistory(ctx context.Context, f snapshotview.File, progress
 	return h, nil
 }
 
-// WriteVersion implements snapshotview.Historian.
+// WriteVersion implements snapshotview.Source.
 func (b *Browser) WriteVersion(ctx context.Context, f snapshotview.File, id kubeobject.Object, until int64, progress snapshotview.Progress) (snapshotview.Export, error) {
 	if err := b.lock(ctx); err != nil {
 		return snapshotview.Export{}, err

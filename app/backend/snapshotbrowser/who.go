@@ -29,7 +29,7 @@ func (b *Browser) SearchAuditLogs(ctx context.Context, f snapshotview.File, id k
 	return found, nil
 }
 
-// ListLostChanges implements snapshotview.Auditor.
+// ListLostChanges implements snapshotview.Source.
 func (b *Browser) ListLostChanges(ctx context.Context, since, written time.Time) (snapshotview.Attribution, error) {
 	report, err := auditlog.Investigate(ctx, b.desk.Session, auditlog.Request{Since: since})
 	if err != nil {

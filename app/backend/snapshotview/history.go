@@ -7,14 +7,6 @@ import (
 	"github.com/novatui/novatui/etcdops/data/kubeobject"
 )
 
-// Historian tells what happened after a snapshot, by replaying the members' WALs. It only reads the cluster.
-type Historian interface {
-	// ReadHistory returns the versions of the objects that were written after a snapshot.
-	ReadHistory(ctx context.Context, f File, progress Progress) (History, error)
-	// WriteVersion saves a YAML file for an object as it was at a revision, as `snapshot get --until` prints it.
-	WriteVersion(ctx context.Context, f File, id kubeobject.Object, until int64, progress Progress) (Export, error)
-}
-
 // Progress is called, outside Update, with the number of WAL entries that are replayed.
 type Progress func(done, total uint64)
 

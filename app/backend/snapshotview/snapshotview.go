@@ -32,6 +32,13 @@ type Source interface {
 	WriteObjects(ctx context.Context, f File, ids []kubeobject.Object) ([]Export, error)
 	// SearchAuditLogs returns who deleted or changed an object, as `novatui who` does. The snapshot supplies its owners.
 	SearchAuditLogs(ctx context.Context, f File, id kubeobject.Object) (Attribution, error)
+	// ListLostChanges returns what people changed after a snapshot, which was taken between since and written. The
+	// latter is zero if it is unknown.
+	ListLostChanges(ctx context.Context, since, written time.Time) (Attribution, error)
+	// ReadHistory replays the members' WALs, and returns the versions of the objects that were written after a snapshot.
+	ReadHistory(ctx context.Context, f File, progress Progress) (History, error)
+	// WriteVersion saves a YAML file for an object as it was at a revision, as `snapshot get --until` prints it.
+	WriteVersion(ctx context.Context, f File, id kubeobject.Object, until int64, progress Progress) (Export, error)
 	// FormatCommand returns `novatui ARGS` for this cluster, quoted for a shell. It does not block.
 	FormatCommand(args ...string) string
 }

@@ -70,8 +70,6 @@ type Backend struct {
 	grading  sync.WaitGroup
 }
 
-var _ backend.Trainer = (*Backend)(nil)
-
 // Drill implements backend.Trainer.
 func (b *Backend) Drill() backend.Drill {
 	t := b.Training

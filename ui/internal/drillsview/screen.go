@@ -4,12 +4,12 @@ package drillsview
 import (
 	"cmp"
 	"context"
+	"github.com/novatui/novatui/app/backend"
 	"slices"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/novatui/novatui/app/backend/feature"
 	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/text"
@@ -31,7 +31,7 @@ const (
 
 type screen struct {
 	s      *screens.Wizard
-	source feature.Launcher
+	source backend.Launcher
 	listed
 	*rowquery.Query[drills.Scenario]
 	// scenarios are those that the query selects, by level.
@@ -45,9 +45,9 @@ type listed struct {
 	err     error
 }
 
-// New returns the Drills screen. The session's backend must be a feature.Launcher.
+// New returns the Drills screen. It needs Services.Launcher.
 func New(s *screens.Wizard) screens.Screen {
-	p := &screen{s: s, source: feature.Resolve(s.Back).Launcher}
+	p := &screen{s: s, source: s.Back.Launcher}
 	p.Query = rowquery.New(func(d drills.Scenario) string { return d.Name + " " + d.In(s.P.Lang()).Title },
 		rowquery.By("ui.drills.col.name", func(d drills.Scenario) string { return d.Name }),
 		rowquery.By("ui.drills.col.score", func(d drills.Scenario) int { return drills.FindBest(p.results)[d.Name].Points }))

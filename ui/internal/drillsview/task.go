@@ -6,7 +6,6 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/app/backend"
-	"github.com/novatui/novatui/app/backend/feature"
 	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -28,7 +27,7 @@ const (
 // taskScreen is the whole drill of a task up to its score: the story, the shell, the quiz and the state of the lab.
 type taskScreen struct {
 	s    *screens.Wizard
-	back feature.TaskTrainer
+	back backend.Trainer
 	backend.Drill
 	phase phase
 	at    int // the selected answer
@@ -55,7 +54,7 @@ type (
 )
 
 // NewTask returns the first screen of a drill that has a task.
-func NewTask(s *screens.Wizard, back feature.TaskTrainer) screens.Screen {
+func NewTask(s *screens.Wizard, back backend.Trainer) screens.Screen {
 	p := &taskScreen{s: s, back: back, Drill: back.Drill()}
 	if p.Guided || p.Attempt.DecidedMS > 0 {
 		p.phase = fixing

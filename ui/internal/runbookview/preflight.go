@@ -9,7 +9,6 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/app/backend"
-	"github.com/novatui/novatui/app/backend/feature"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/planterms"
@@ -47,7 +46,7 @@ type replanned struct {
 
 // Open shows the preflight checks of a manual plan.
 func Open(s *screens.Wizard, plan engine.Plan) tea.Cmd {
-	guide := feature.Resolve(s.Back).Guide
+	guide := s.Back.Guide
 	opened, err := workflows.Open(plan)
 	if err == nil && s.IsOffline() {
 		showText(s, opened)

@@ -133,7 +133,7 @@ func (p *screen) listChangeKeys() keys.Map {
 			bindings[0].Help = "ui.snapshots.key.write.namespace"
 		}
 	} else {
-		bindings = append(bindings, p.offerHistory()...)
+		bindings = append(bindings, historyKey)
 	}
 	switch {
 	case p.preview.revealed:

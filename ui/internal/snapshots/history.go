@@ -30,18 +30,10 @@ func (p *screen) startReplay(work func(context.Context, snapshotview.Progress) a
 	return cmd
 }
 
-// offerHistory returns the key that opens the history, if the backend has one.
-func (p *screen) offerHistory() keys.Map {
-	if p.historian == nil {
-		return nil
-	}
-	return keys.Map{{Action: keys.Versions, Help: "ui.snapshots.key.history", Foot: true}}
-}
-
 // loadHistory shows what the WALs have after a snapshot, with an object selected unless that is zero.
 func (p *screen) loadHistory(f snapshotview.File, taken time.Time, selected kubeobject.Object) tea.Cmd {
 	return p.startReplay(func(ctx context.Context, progress snapshotview.Progress) apply {
-		history, err := p.historian.ReadHistory(ctx, f, progress)
+		history, err := p.source.ReadHistory(ctx, f, progress)
 		return func() tea.Cmd {
 			if err != nil {
 				blocks := append(describeError(err), describeNotes(msg.M("ui.snapshots.history.wals"), theme.Dim, history.Notes)...)
@@ -113,7 +105,7 @@ func (p *screen) writeVersion() tea.Cmd {
 	}
 	f, command := tree.file, p.formatGetCommand(tree.file, id, version.Until)
 	return p.startReplay(func(ctx context.Context, progress snapshotview.Progress) apply {
-		export, err := p.historian.WriteVersion(ctx, f, id, version.Until, progress)
+		export, err := p.source.WriteVersion(ctx, f, id, version.Until, progress)
 		return func() tea.Cmd {
 			if err != nil {
 				p.showError(msg.M("ui.snapshots.failed.write"), err, command)
@@ -125,3 +117,5 @@ func (p *screen) writeVersion() tea.Cmd {
 		}
 	})
 }
+
+var historyKey = keys.Binding{Action: keys.Versions, Help: "ui.snapshots.key.history", Foot: true}

@@ -68,14 +68,14 @@ func (p *screen) listSnapshotKeys() keys.Map {
 	bindings := keys.Map{{Action: keys.Backup, Help: "ui.snapshots.key.backup", Foot: true}}
 	_, selected := p.findSelected()
 	if selected {
-		bindings = slices.Concat(keys.Map{{Action: keys.Enter, Help: "ui.snapshots.key.changes", Foot: true}}, p.offerHistory(), bindings, keys.Map{
+		bindings = slices.Concat(keys.Map{{Action: keys.Enter, Help: "ui.snapshots.key.changes", Foot: true}, historyKey}, bindings, keys.Map{
 			{Action: keys.Restore, Help: "ui.snapshots.key.restore", Foot: true}, {Action: keys.Verify, Help: "ui.snapshots.key.verify", Foot: true},
 		})
-		if p.canRehearse {
+		if p.s.Back.Launcher != nil {
 			bindings = append(bindings, keys.Binding{Action: keys.Rehearse, Help: "ui.snapshots.key.rehearse", Foot: true})
 		}
 	}
-	if p.canPickFile {
+	if p.s.Back.Files != nil {
 		bindings = append(bindings, keys.Binding{Action: keys.File, Help: "ui.picker.offer", Foot: !selected})
 	}
 	if !p.s.HasEtcdAccess() {

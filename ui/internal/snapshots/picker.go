@@ -10,7 +10,6 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/app/backend"
-	"github.com/novatui/novatui/app/backend/feature"
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -43,9 +42,9 @@ type picker struct {
 	planErr          error
 }
 
-// NewPicker returns the screen. The session's backend must be a snapshotview.Files.
+// NewPicker returns the screen. It needs Services.Files.
 func NewPicker(s *screens.Wizard, rebuild bool) screens.Screen {
-	p := &picker{s: s, files: feature.Resolve(s.Back).Files, request: backend.PlanRequest{Procedure: nodeops.ProcedureRestore}}
+	p := &picker{s: s, files: s.Back.Files, request: backend.PlanRequest{Procedure: nodeops.ProcedureRestore}}
 	if rebuild {
 		p.request.Procedure = nodeops.ProcedureRebuild
 	}

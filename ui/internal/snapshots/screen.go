@@ -8,7 +8,6 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/novatui/novatui/app/backend/feature"
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/internal/launch"
@@ -35,9 +34,6 @@ const listLasts = time.Minute
 type screen struct {
 	s      *screens.Wizard
 	source snapshotview.Source
-	// historian is nil if the backend cannot replay WALs.
-	historian                snapshotview.Historian
-	canRehearse, canPickFile bool
 
 	focus pane
 	page  int // rows of the focused pane in the last view
@@ -59,11 +55,10 @@ type screen struct {
 	pending []overlay.Overlay
 }
 
-// New returns the Snapshots screen. The session's backend must be a snapshotview.Source.
+// New returns the Snapshots screen. It needs Services.Browser.
 func New(s *screens.Wizard) screens.Screen {
-	features := feature.Resolve(s.Back)
 	p := &screen{
-		s: s, source: features.Snapshots, historian: features.Historian, canRehearse: features.Launcher != nil, canPickFile: features.Files != nil,
+		s: s, source: s.Back.Browser,
 		verified: map[snapshotview.File]snapshotview.Verification{},
 	}
 	p.query = p.newQuery()
