@@ -2,9 +2,7 @@ package snapshots
 
 import (
 	"context"
-	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -12,8 +10,28 @@ import (
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/data/kubeobject"
+	"github.com/novatui/novatui/etcdops/data/objects"
+	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/keys"
+	"github.com/novatui/novatui/ui/screens"
 )
+
+// diffView is what has changed since a snapshot, by the live data or by the WALs, with the selected object.
+type diffView struct {
+	s        *screens.Wizard
+	source   snapshotview.Source
+	jobs     *jobRunner
+	paint    painter
+	commands commands
+	// onCompared is told of each comparison with the live data.
+	onCompared func(snapshotview.File, objects.Counts)
+
+	changes *changeTree // nil while the view is closed
+	focus   pane
+	page    int // rows of the focused pane in the last view
+	preview preview
+	readJob *job // of the preview
+}
 
 // preview is the YAML of the selected object.
 type preview struct {
@@ -41,119 +59,114 @@ const previewDelay = 200 * time.Millisecond
 // maxFiles bounds one write: each namespace and cluster-scoped object gets a file and a command.
 const maxFiles = 100
 
-func (p *screen) loadChanges(f snapshotview.File, taken time.Time) tea.Cmd {
-	return p.startJob(msg.M("ui.snapshots.busy.compare"), func(ctx context.Context) apply {
-		changes, err := p.source.CompareSnapshot(ctx, f)
+func (d *diffView) loadChanges(f snapshotview.File, taken time.Time) tea.Cmd {
+	return d.jobs.start(msg.M("ui.snapshots.busy.compare"), func(ctx context.Context) apply {
+		changes, err := d.source.CompareSnapshot(ctx, f)
 		return func() tea.Cmd {
 			if err != nil {
-				p.showError(msg.M("ui.snapshots.failed.compare"), err, p.formatDiffCommand(f))
+				d.jobs.showError(msg.M("ui.snapshots.failed.compare"), err, d.commands.formatDiff(f))
 				return nil
 			}
-			for i, snap := range p.listing.Snapshots {
-				if slices.Contains(snap.Files, f) {
-					p.listing.Snapshots[i].Since = &changes.Counts
-				}
-			}
-			p.at = max(0, p.findRow(f))
-			p.closeChanges()
-			p.changes, p.focus = newChangeTree(changes), changesPane
-			p.changes.file, p.changes.taken, p.changes.comparedAt = f, taken, p.s.Now()
+			d.onCompared(f, changes.Counts)
+			d.close()
+			d.changes, d.focus = newChangeTree(changes), changesPane
+			d.changes.file, d.changes.taken, d.changes.comparedAt = f, taken, d.s.Now()
 			return nil
 		}
 	})
 }
 
-func (p *screen) closeChanges() {
-	p.closeHistory()
-	p.changes, p.focus = nil, listPane
-	p.resetPreview(kubeobject.Object{})
+func (d *diffView) close() {
+	d.closeHistory()
+	d.changes, d.focus = nil, listPane
+	d.resetPreview(kubeobject.Object{})
 }
 
 // resetPreview forgets the object that was read, and with it any revealed values.
-func (p *screen) resetPreview(id kubeobject.Object) {
-	p.readJob.stop()
-	p.readJob, p.preview = nil, preview{serial: p.preview.serial + 1, id: id}
+func (d *diffView) resetPreview(id kubeobject.Object) {
+	d.readJob.stop()
+	d.readJob, d.preview = nil, preview{serial: d.preview.serial + 1, id: id}
 }
 
 // schedulePreview has the selected object read after previewDelay.
-func (p *screen) schedulePreview() tea.Cmd {
-	row, ok := p.changes.findSelected()
+func (d *diffView) schedulePreview() tea.Cmd {
+	row, ok := d.changes.findSelected()
 	if !ok || row.rowType != objectRow {
-		p.resetPreview(kubeobject.Object{})
+		d.resetPreview(kubeobject.Object{})
 		return nil
 	}
 	change := row.changes[0]
-	if change.Object == p.preview.id {
+	if change.Object == d.preview.id {
 		return nil
 	}
-	p.resetPreview(change.Object)
-	p.changes.versionAt = findLastIntact(p.listVersions())
-	if p.preview.added = change.Type == snapshotview.Added && p.changes.history == nil; p.preview.added {
+	d.resetPreview(change.Object)
+	d.changes.versionAt = findLastIntact(d.listVersions())
+	if d.preview.added = change.Type == snapshotview.Added && d.changes.history == nil; d.preview.added {
 		return nil
 	}
-	return p.delayRead()
+	return d.delayRead()
 }
 
-func (p *screen) delayRead() tea.Cmd {
-	if p.findVersion().Event == snapshotview.EventDeleted {
+func (d *diffView) delayRead() tea.Cmd {
+	if d.findVersion().Event == snapshotview.EventDeleted {
 		return nil
 	}
-	due := previewDue{p.preview.serial}
-	return p.s.After(previewDelay, func(time.Time) tea.Msg { return due })
+	due := previewDue{d.preview.serial}
+	return d.s.After(previewDelay, func(time.Time) tea.Msg { return due })
 }
 
-func (p *screen) readPreview(reveal bool) (cmd tea.Cmd) {
-	f, id, history, version := p.changes.file, p.preview.id, p.changes.history, p.findVersion()
-	p.resetPreview(id)
+func (d *diffView) readPreview(reveal bool) (cmd tea.Cmd) {
+	f, id, history, version := d.changes.file, d.preview.id, d.changes.history, d.findVersion()
+	d.resetPreview(id)
 	read := func(ctx context.Context) (snapshotview.Manifest, error) {
 		if history != nil {
 			return history.Values.ReadVersion(ctx, id, version, reveal)
 		}
-		return p.source.ReadObject(ctx, f, id, reveal)
+		return d.source.ReadObject(ctx, f, id, reveal)
 	}
-	compare := p.prepareDiff(reveal)
-	p.readJob, cmd = newJob(p.s, msg.Msg{}, func(ctx context.Context) apply {
+	compare := d.prepareDiff(reveal)
+	d.readJob, cmd = newJob(d.s, msg.Msg{}, func(ctx context.Context) apply {
 		manifest, err := read(ctx)
 		var diff objectDiff
 		if err == nil && compare != nil {
 			diff = compare(ctx, manifest)
 		}
 		return func() tea.Cmd {
-			p.preview = preview{serial: p.preview.serial, id: id, manifest: manifest, err: err, revealed: reveal, diff: diff}
+			d.preview = preview{serial: d.preview.serial, id: id, manifest: manifest, err: err, revealed: reveal, diff: diff}
 			return nil
 		}
 	})
 	return cmd
 }
 
-func (p *screen) listChangeKeys() keys.Map {
+func (d *diffView) listKeys() keys.Map {
 	bindings := keys.Map{{Action: keys.Toggle, Help: "ui.snapshots.key.mark", Foot: true}, {Action: keys.Undelete, Help: "ui.events.key.undelete", Foot: true}}
-	if p.changes.history != nil { // Each version is at another revision, so they are written one by one.
-		if bindings = bindings[1:]; p.preview.id.Kind == namespaceKind {
+	if d.changes.history != nil { // Each version is at another revision, so they are written one by one.
+		if bindings = bindings[1:]; d.preview.id.Kind == namespaceKind {
 			bindings[0].Help = "ui.snapshots.key.write.namespace"
 		}
 	} else {
 		bindings = append(bindings, historyKey)
 	}
 	switch {
-	case p.preview.revealed:
+	case d.preview.revealed:
 		bindings = append(bindings, keys.Binding{Action: keys.Reveal, Help: "ui.snapshots.key.hide", Foot: true})
-	case p.preview.manifest.Secret:
+	case d.preview.manifest.Secret:
 		bindings = append(bindings, keys.Binding{Action: keys.Reveal, Help: "ui.snapshots.key.reveal", Foot: true})
 	}
-	if p.preview.whole {
+	if d.preview.whole {
 		bindings = append(bindings, keys.Binding{Action: keys.RawLog, Help: "ui.run.key.filtered", Foot: true})
-	} else if p.preview.diff.hunks != "" {
+	} else if d.preview.diff.hunks != "" {
 		bindings = append(bindings, keys.Binding{Action: keys.RawLog, Help: "ui.snapshots.key.raw", Foot: true})
 	}
-	if p.focus == changesPane {
+	if d.focus == changesPane {
 		bindings = append(bindings, keys.Binding{Action: keys.Search, Help: "ui.key.filter", Foot: true}, keys.Binding{Action: keys.Enter, Help: "ui.key.expand", Foot: true})
 	}
-	if p.focus == versionsPane {
+	if d.focus == versionsPane {
 		bindings = append(bindings, keys.Binding{Action: keys.Enter, Help: "ui.key.expand", Foot: true})
 	}
 	bindings = append(bindings, keys.Binding{Action: keys.Back, Help: "ui.key.back", Foot: true})
-	if p.preview.id != (kubeobject.Object{}) {
+	if d.preview.id != (kubeobject.Object{}) {
 		bindings = append(bindings, keys.Binding{Action: keys.Who, Help: "ui.snapshots.key.who", Foot: true})
 	}
 	return append(bindings, keys.Map{
@@ -162,137 +175,121 @@ func (p *screen) listChangeKeys() keys.Map {
 	}...)
 }
 
-func (p *screen) pressOnChanges(a keys.Action) tea.Cmd {
-	tree := p.changes
+func (d *diffView) press(a keys.Action) tea.Cmd {
+	tree := d.changes
 	switch a {
 	case keys.Back:
-		return p.goBack()
+		return d.goBack()
 	case keys.NextPane:
-		p.focus = p.findNextPane()
+		d.focus = d.findNextPane()
 	case keys.Enter:
-		p.openRow()
+		d.openRow()
 	case keys.Search:
 		tree.typing = true
 	case keys.Toggle:
-		p.markRow()
+		d.markRow()
 	case keys.RawLog:
-		p.preview.whole, p.preview.width, p.preview.top = !p.preview.whole, 0, 0
+		d.preview.whole, d.preview.width, d.preview.top = !d.preview.whole, 0, 0
 	case keys.Reveal:
-		return p.readPreview(!p.preview.revealed)
+		return d.readPreview(!d.preview.revealed)
 	case keys.SavePane, keys.Undelete:
-		return p.writeObjects()
+		return d.writeObjects()
 	case keys.Who:
-		return p.searchAuditLogs()
+		return d.searchAuditLogs()
 	case keys.Versions:
-		return p.loadHistory(tree.file, tree.taken, p.preview.id)
+		return d.loadHistory(tree.file, tree.taken, d.preview.id)
 	case keys.Again:
 		if tree.history != nil {
-			return p.loadHistory(tree.file, tree.taken, p.preview.id)
+			return d.loadHistory(tree.file, tree.taken, d.preview.id)
 		}
-		return p.loadChanges(tree.file, tree.taken)
+		return d.loadChanges(tree.file, tree.taken)
 	case keys.Evidence:
-		p.s.Open(p.newSheet(msg.M("ui.snapshots.title.details"), p.describeChanges()))
+		d.s.Open(d.paint.newSheet(msg.M("ui.snapshots.title.details"), d.describeChanges()))
 	}
 	return nil
 }
 
-func (p *screen) findNextPane() pane {
+func (d *diffView) findNextPane() pane {
 	switch {
-	case p.focus == yamlPane || p.preview.id == kubeobject.Object{}:
+	case d.focus == yamlPane || d.preview.id == kubeobject.Object{}:
 		return changesPane
-	case p.focus == changesPane && p.changes.history != nil:
+	case d.focus == changesPane && d.changes.history != nil:
 		return versionsPane
 	}
 	return yamlPane
 }
 
 // goBack leaves one level: the YAML, the versions, the filter, the history, the changes.
-func (p *screen) goBack() tea.Cmd {
+func (d *diffView) goBack() tea.Cmd {
 	switch {
-	case p.focus == yamlPane && p.changes.history != nil:
-		p.focus = versionsPane
-	case p.focus != changesPane:
-		p.focus = changesPane
-	case !p.changes.filter.Blank():
-		p.changes.filter.Set("")
-		p.changes.applyFilter()
-		return p.schedulePreview()
-	case p.changes.parent != nil:
-		p.closeHistory()
-		return p.schedulePreview()
+	case d.focus == yamlPane && d.changes.history != nil:
+		d.focus = versionsPane
+	case d.focus != changesPane:
+		d.focus = changesPane
+	case !d.changes.filter.Blank():
+		d.changes.filter.Set("")
+		d.changes.applyFilter()
+		return d.schedulePreview()
+	case d.changes.parent != nil:
+		d.closeHistory()
+		return d.schedulePreview()
 	default:
-		p.closeChanges()
+		d.close()
 	}
 	return nil
 }
 
 // openRow folds or unfolds a group, or moves the focus to an object's versions or YAML.
-func (p *screen) openRow() {
-	switch row, ok := p.changes.findSelected(); {
+func (d *diffView) openRow() {
+	switch row, ok := d.changes.findSelected(); {
 	case !ok:
 	case row.rowType == objectRow:
-		p.focus = p.findNextPane()
+		d.focus = d.findNextPane()
 	default:
-		p.changes.toggled[row.group] = !p.changes.toggled[row.group]
-		p.changes.buildRows()
+		d.changes.toggled[row.group] = !d.changes.toggled[row.group]
+		d.changes.buildRows()
 	}
 }
 
-func (p *screen) markRow() {
-	row, _ := p.changes.findSelected()
+func (d *diffView) markRow() {
+	row, _ := d.changes.findSelected()
 	if len(row.listObjects()) == 0 {
-		p.s.Flash(msg.M("ui.snapshots.nothing-to-write"))
+		d.s.Flash(msg.M("ui.snapshots.nothing-to-write"))
 	}
-	p.changes.toggleMark(row)
+	d.changes.toggleMark(row)
 }
 
-func (p *screen) writeObjects() tea.Cmd {
-	tree, ids := p.changes, p.changes.listWanted()
+func (d *diffView) writeObjects() tea.Cmd {
+	tree, ids := d.changes, d.changes.listWanted()
 	switch {
 	case tree.history != nil:
-		return p.writeVersion()
+		return d.writeVersion()
 	case len(ids) == 0:
-		p.s.Flash(msg.M("ui.snapshots.nothing-to-write"))
+		d.s.Flash(msg.M("ui.snapshots.nothing-to-write"))
 		return nil
 	case countFiles(ids) > maxFiles:
-		p.s.Flash(msg.M("ui.snapshots.too-many", "max", maxFiles))
+		d.s.Flash(msg.M("ui.snapshots.too-many", "max", maxFiles))
 		return nil
 	}
-	f, command := tree.file, p.formatGetCommand(tree.file, ids[0], 0)
-	return p.startJob(msg.M("ui.snapshots.busy.write"), func(ctx context.Context) apply {
-		exports, err := p.source.WriteObjects(ctx, f, ids)
+	f, command := tree.file, d.commands.formatGet(tree.file, ids[0], 0)
+	return d.jobs.start(msg.M("ui.snapshots.busy.write"), func(ctx context.Context) apply {
+		exports, err := d.source.WriteObjects(ctx, f, ids)
 		return func() tea.Cmd {
 			if err != nil {
-				p.showError(msg.M("ui.snapshots.failed.write"), err, command)
+				d.jobs.showError(msg.M("ui.snapshots.failed.write"), err, command)
 				return nil
 			}
 			tree.exports = exports
 			clear(tree.marked)
-			p.showResult(p.newSheet(msg.M("ui.snapshots.title.undelete"), p.describeExports(f, exports)))
+			d.jobs.showResult(d.paint.newSheet(msg.M("ui.snapshots.title.undelete"), d.commands.describeExports(f, exports)))
 			return nil
 		}
 	})
 }
 
-// formatGetCommand returns the command that prints an object. until is zero for the snapshot's own revision.
-func (p *screen) formatGetCommand(f snapshotview.File, id kubeobject.Object, until int64) string {
-	args := []string{"snapshot", "get", f.Name(), strings.ToLower(id.Kind), strings.TrimPrefix(id.Namespace+"/"+id.Name, "/")}
-	if until > 0 {
-		args = append(args, "--until", strconv.FormatInt(until, 10))
-	}
-	return p.source.FormatCommand(args...)
-}
-
-// Typing implements screens.Typist.
-func (p *screen) Typing() bool { return p.query.Typing() || p.changes != nil && p.changes.typing }
-
-// Type implements screens.Typist.
-func (p *screen) Type(k tea.KeyPressMsg) tea.Cmd {
-	if p.query.Typing() {
-		defer p.keepSelection()()
-		return p.query.Type(k)
-	}
-	tree := p.changes
+// typeFilter edits the filter of the tree.
+func (d *diffView) typeFilter(k tea.KeyPressMsg) tea.Cmd {
+	tree := d.changes
 	switch k.Keystroke() {
 	case "enter":
 		tree.typing = false
@@ -304,17 +301,55 @@ func (p *screen) Type(k tea.KeyPressMsg) tea.Cmd {
 		tree.filter.Press(k)
 	}
 	tree.applyFilter()
-	return p.schedulePreview()
+	return d.schedulePreview()
 }
 
-// Paste implements screens.Typist.
-func (p *screen) Paste(s string) {
-	if p.query.Typing() {
-		defer p.keepSelection()()
-		p.query.Paste(s)
-		return
+func (d *diffView) pasteFilter(s string) {
+	d.changes.filter.Insert(s)
+	d.changes.applyFilter()
+	d.resetPreview(kubeobject.Object{})
+}
+
+func (d *diffView) move(a keys.Action) tea.Cmd {
+	switch d.focus {
+	case listPane:
+	case changesPane:
+		d.changes.at, _ = keys.MoveCursor(a, d.changes.at, len(d.changes.rows), d.page)
+		return d.schedulePreview()
+	case versionsPane:
+		at, _ := keys.MoveCursor(a, d.changes.versionAt, len(d.listVersions()), d.page)
+		return d.selectVersion(at)
+	case yamlPane:
+		d.preview.top, _ = keys.MoveCursor(a, d.preview.top, len(d.preview.lines), d.page)
 	}
-	p.changes.filter.Insert(s)
-	p.changes.applyFilter()
-	p.resetPreview(kubeobject.Object{})
+	return nil
+}
+
+func (d *diffView) click(t zone.Target) tea.Cmd {
+	switch {
+	case t.Kind == zone.Option && d.changes != nil && t.Index < len(d.changes.rows):
+		d.focus, d.changes.at = changesPane, t.Index
+		return d.schedulePreview()
+	case t.Kind == versionZone && t.Index < len(d.listVersions()):
+		d.focus = versionsPane
+		return d.selectVersion(t.Index)
+	}
+	return nil
+}
+
+// formatCommand returns the command that does what the focused pane shows.
+func (d *diffView) formatCommand() string {
+	if d.focus == yamlPane || d.focus == versionsPane {
+		return d.commands.formatGet(d.changes.file, d.preview.id, d.findVersion().Until)
+	}
+	return d.formatTreeCommand()
+}
+
+// formatTreeCommand returns the command that lists the changes.
+func (d *diffView) formatTreeCommand() string {
+	f, history := d.changes.file, d.changes.history
+	if history == nil {
+		return d.commands.formatDiff(f)
+	}
+	return d.source.FormatCommand("snapshot", "diff", f.Name(), f.Name(), "--until", strconv.FormatInt(history.Revision, 10))
 }

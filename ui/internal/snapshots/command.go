@@ -1,11 +1,17 @@
 package snapshots
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
+	"strconv"
 	"strings"
 
+	"github.com/novatui/novatui/app/backend/snapshotview"
+	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/internal/text"
+	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
 const commandIndent, continued = "  ", ` \`
@@ -94,4 +100,24 @@ func splitWords(command string) []string {
 		words = append(words, command[start:])
 	}
 	return words
+}
+
+// commands formats the commands that do what the tab's keys do.
+type commands struct{ source snapshotview.Source }
+
+func (c commands) formatRestore(f snapshotview.File) string {
+	return c.source.FormatCommand("plan", "restore", "--snapshot", nodepath.Join(cmp.Or(f.Node, etcdops.LocalNode), f.Path))
+}
+
+// formatGet returns the command that prints an object. until is zero for the snapshot's own revision.
+func (c commands) formatGet(f snapshotview.File, id kubeobject.Object, until int64) string {
+	args := []string{"snapshot", "get", f.Name(), strings.ToLower(id.Kind), strings.TrimPrefix(id.Namespace+"/"+id.Name, "/")}
+	if until > 0 {
+		args = append(args, "--until", strconv.FormatInt(until, 10))
+	}
+	return c.source.FormatCommand(args...)
+}
+
+func (c commands) formatDiff(f snapshotview.File) string {
+	return c.source.FormatCommand("snapshot", "diff", f.Name(), "live")
 }

@@ -26,18 +26,18 @@ type objectDiff struct {
 
 // prepareDiff returns the work that compares the selected object with the live one, or the selected version with the
 // one before it. It is nil if there is nothing to compare.
-func (p *screen) prepareDiff(reveal bool) func(context.Context, snapshotview.Manifest) objectDiff {
-	id, history := p.preview.id, p.changes.history
+func (d *diffView) prepareDiff(reveal bool) func(context.Context, snapshotview.Manifest) objectDiff {
+	id, history := d.preview.id, d.changes.history
 	if history == nil {
-		if !slices.Contains(p.changes.List, snapshotview.Change{Object: id, Type: snapshotview.Changed}) {
+		if !slices.Contains(d.changes.List, snapshotview.Change{Object: id, Type: snapshotview.Changed}) {
 			return nil
 		}
 		return func(ctx context.Context, stored snapshotview.Manifest) objectDiff {
-			live, err := p.source.ReadLiveObject(ctx, id, stored.Key, reveal)
+			live, err := d.source.ReadLiveObject(ctx, id, stored.Key, reveal)
 			return compareManifests(stored, live, msg.M("ui.snapshots.diff.live"), reveal, err)
 		}
 	}
-	versions, at := p.listVersions(), p.changes.versionAt
+	versions, at := d.listVersions(), d.changes.versionAt
 	if at+1 >= len(versions) || versions[at+1].Event == snapshotview.EventDeleted {
 		return nil
 	}

@@ -3,7 +3,6 @@ package snapshots
 import (
 	"context"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -15,68 +14,53 @@ import (
 	"github.com/novatui/novatui/ui/theme"
 )
 
-// replayProgress is written by a job's work, and read by the view.
-type replayProgress struct{ percent atomic.Int64 }
-
-func (r *replayProgress) update(done, total uint64) {
-	r.percent.Store(max(1, int64(100*float64(done)/float64(max(1, total)))))
-}
-
-// startReplay is startJob for work that replays the WALs.
-func (p *screen) startReplay(work func(context.Context, snapshotview.Progress) apply) tea.Cmd {
-	progress := new(replayProgress)
-	cmd := p.startJob(msg.M("ui.snapshots.busy.download"), func(ctx context.Context) apply { return work(ctx, progress.update) })
-	p.job.progress = progress
-	return cmd
-}
-
 // loadHistory shows what the WALs have after a snapshot, with an object selected unless that is zero.
-func (p *screen) loadHistory(f snapshotview.File, taken time.Time, selected kubeobject.Object) tea.Cmd {
-	return p.startReplay(func(ctx context.Context, progress snapshotview.Progress) apply {
-		history, err := p.source.ReadHistory(ctx, f, progress)
+func (d *diffView) loadHistory(f snapshotview.File, taken time.Time, selected kubeobject.Object) tea.Cmd {
+	return d.jobs.startReplay(func(ctx context.Context, progress snapshotview.Progress) apply {
+		history, err := d.source.ReadHistory(ctx, f, progress)
 		return func() tea.Cmd {
 			if err != nil {
 				blocks := append(describeError(err), describeNotes(msg.M("ui.snapshots.history.wals"), theme.Dim, history.Notes)...)
-				p.showResult(p.newSheet(msg.M("ui.snapshots.failed.history"), blocks))
+				d.jobs.showResult(d.paint.newSheet(msg.M("ui.snapshots.failed.history"), blocks))
 				return nil
 			}
-			p.closeHistory()
+			d.closeHistory()
 			tree := newChangeTree(history.Changes)
-			tree.file, tree.taken, tree.comparedAt, tree.history, tree.parent = f, taken, p.s.Now(), &history, p.changes
-			p.changes, p.focus = tree, changesPane
-			p.resetPreview(kubeobject.Object{})
+			tree.file, tree.taken, tree.comparedAt, tree.history, tree.parent = f, taken, d.s.Now(), &history, d.changes
+			d.changes, d.focus = tree, changesPane
+			d.resetPreview(kubeobject.Object{})
 			if tree.selectObject(selected) {
-				p.focus = versionsPane
+				d.focus = versionsPane
 			}
-			return p.schedulePreview()
+			return d.schedulePreview()
 		}
 	})
 }
 
 // closeHistory returns to where the history was opened from, if it is open.
-func (p *screen) closeHistory() {
-	if p.changes == nil || p.changes.history == nil {
+func (d *diffView) closeHistory() {
+	if d.changes == nil || d.changes.history == nil {
 		return
 	}
-	p.resetPreview(kubeobject.Object{})
-	p.changes.history.Values.Close()
-	if p.changes, p.focus = p.changes.parent, changesPane; p.changes == nil {
-		p.focus = listPane
+	d.resetPreview(kubeobject.Object{})
+	d.changes.history.Values.Close()
+	if d.changes, d.focus = d.changes.parent, changesPane; d.changes == nil {
+		d.focus = listPane
 	}
 }
 
 // listVersions returns those of the selected object, newest first. There are none outside a history.
-func (p *screen) listVersions() []snapshotview.Version {
-	if p.changes == nil || p.changes.history == nil {
+func (d *diffView) listVersions() []snapshotview.Version {
+	if d.changes == nil || d.changes.history == nil {
 		return nil
 	}
-	return p.changes.history.Versions[p.preview.id]
+	return d.changes.history.Versions[d.preview.id]
 }
 
 // findVersion returns the selected version; zero if there is none.
-func (p *screen) findVersion() snapshotview.Version {
-	if versions := p.listVersions(); p.changes != nil && p.changes.versionAt < len(versions) {
-		return versions[p.changes.versionAt]
+func (d *diffView) findVersion() snapshotview.Version {
+	if versions := d.listVersions(); d.changes != nil && d.changes.versionAt < len(versions) {
+		return versions[d.changes.versionAt]
 	}
 	return snapshotview.Version{}
 }
@@ -88,31 +72,31 @@ func findLastIntact(versions []snapshotview.Version) int {
 	}))
 }
 
-func (p *screen) selectVersion(at int) tea.Cmd {
-	if at == p.changes.versionAt {
+func (d *diffView) selectVersion(at int) tea.Cmd {
+	if at == d.changes.versionAt {
 		return nil
 	}
-	p.changes.versionAt = at
-	p.resetPreview(p.preview.id)
-	return p.delayRead()
+	d.changes.versionAt = at
+	d.resetPreview(d.preview.id)
+	return d.delayRead()
 }
 
-func (p *screen) writeVersion() tea.Cmd {
-	tree, id, version := p.changes, p.preview.id, p.findVersion()
+func (d *diffView) writeVersion() tea.Cmd {
+	tree, id, version := d.changes, d.preview.id, d.findVersion()
 	if version.Event == "" || version.Event == snapshotview.EventDeleted {
-		p.s.Flash(msg.M("ui.snapshots.history.select"))
+		d.s.Flash(msg.M("ui.snapshots.history.select"))
 		return nil
 	}
-	f, command := tree.file, p.formatGetCommand(tree.file, id, version.Until)
-	return p.startReplay(func(ctx context.Context, progress snapshotview.Progress) apply {
-		export, err := p.source.WriteVersion(ctx, f, id, version.Until, progress)
+	f, command := tree.file, d.commands.formatGet(tree.file, id, version.Until)
+	return d.jobs.startReplay(func(ctx context.Context, progress snapshotview.Progress) apply {
+		export, err := d.source.WriteVersion(ctx, f, id, version.Until, progress)
 		return func() tea.Cmd {
 			if err != nil {
-				p.showError(msg.M("ui.snapshots.failed.write"), err, command)
+				d.jobs.showError(msg.M("ui.snapshots.failed.write"), err, command)
 				return nil
 			}
 			tree.exports = []snapshotview.Export{export}
-			p.showResult(p.newSheet(msg.M("ui.snapshots.title.undelete"), p.describeExports(f, tree.exports)))
+			d.jobs.showResult(d.paint.newSheet(msg.M("ui.snapshots.title.undelete"), d.commands.describeExports(f, tree.exports)))
 			return nil
 		}
 	})

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -12,73 +13,93 @@ import (
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/data/kubeobject"
+	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/etcdops/nodeops"
-	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/ui/internal/launch"
 	"github.com/novatui/novatui/ui/internal/rowquery"
 	"github.com/novatui/novatui/ui/keys"
+	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/ui/theme"
 )
 
-func (p *screen) newQuery() *rowquery.Query[snapshotview.Snapshot] {
+// listView is the table of snapshots, with the details of the selected one.
+type listView struct {
+	s        *screens.Wizard
+	source   snapshotview.Source
+	jobs     *jobRunner
+	paint    painter
+	commands commands
+
+	listing  snapshotview.Listing
+	listedAt time.Time // zero without a listing
+	// isOutdated means that a member has failed or returned since, so its data directory may have changed too.
+	isOutdated bool
+	at         int // in listShown
+	page       int // rows in the last view
+	query      *rowquery.Query[snapshotview.Snapshot]
+	verified   map[snapshotview.File]snapshotview.Verification
+}
+
+func (l *listView) newQuery() *rowquery.Query[snapshotview.Snapshot] {
 	return rowquery.New(
 		func(s snapshotview.Snapshot) string {
 			// A cell that changes by itself would move another snapshot under the cursor.
-			return fmt.Sprintln(p.formatTime(s.Copy.DateTaking()), s.Copy.Revision, p.formatWhere(s), s.Copy.Path)
+			return fmt.Sprintln(l.paint.formatTime(s.Copy.DateTaking()), s.Copy.Revision, l.paint.formatWhere(s), s.Copy.Path)
 		},
 		rowquery.By("ui.snapshots.col.revision", func(s snapshotview.Snapshot) int64 { return -s.Copy.Revision }),
 		rowquery.By("ui.snapshots.col.size", func(s snapshotview.Snapshot) int64 { return -s.Copy.SizeBytes }),
-		rowquery.By("ui.snapshots.col.where", p.formatWhere))
+		rowquery.By("ui.snapshots.col.where", l.paint.formatWhere))
 }
 
-func (p *screen) listShown() []snapshotview.Snapshot { return p.query.SelectRows(p.listing.Snapshots) }
+func (l *listView) listShown() []snapshotview.Snapshot {
+	return l.query.SelectRows(l.listing.Snapshots)
+}
 
 // keepSelection returns a function that moves the cursor back to the snapshot which is selected now, if that is still shown.
-func (p *screen) keepSelection() func() {
-	snap, selected := p.findSelected()
+func (l *listView) keepSelection() func() {
+	snap, selected := l.findSelected()
 	return func() {
-		if p.at = 0; selected {
-			p.at = max(0, p.findRow(snap.Files[0]))
+		if l.at = 0; selected {
+			l.at = max(0, l.findRow(snap.Files[0]))
 		}
 	}
 }
 
-func (p *screen) findSelected() (snapshotview.Snapshot, bool) {
-	if p.at >= len(p.listShown()) {
+func (l *listView) findSelected() (snapshotview.Snapshot, bool) {
+	if l.at >= len(l.listShown()) {
 		return snapshotview.Snapshot{}, false
 	}
-	return p.listShown()[p.at], true
+	return l.listShown()[l.at], true
 }
 
 // findRow returns the position of a file in the list, or -1.
-func (p *screen) findRow(f snapshotview.File) int {
-	return slices.IndexFunc(p.listShown(), func(s snapshotview.Snapshot) bool { return slices.Contains(s.Files, f) })
+func (l *listView) findRow(f snapshotview.File) int {
+	return slices.IndexFunc(l.listShown(), func(s snapshotview.Snapshot) bool { return slices.Contains(s.Files, f) })
 }
 
 // chooseFile returns the copy of a snapshot to read: the first that has not failed a verification.
-func (p *screen) chooseFile(snap snapshotview.Snapshot) snapshotview.File {
+func (l *listView) chooseFile(snap snapshotview.Snapshot) snapshotview.File {
 	return snap.Files[max(0, slices.IndexFunc(snap.Files, func(f snapshotview.File) bool {
-		v, checked := p.verified[f]
+		v, checked := l.verified[f]
 		return !checked || v.Valid
 	}))]
 }
 
-func (p *screen) listSnapshotKeys() keys.Map {
+func (l *listView) listKeys() keys.Map {
 	bindings := keys.Map{{Action: keys.Backup, Help: "ui.snapshots.key.backup", Foot: true}}
-	_, selected := p.findSelected()
+	_, selected := l.findSelected()
 	if selected {
 		bindings = slices.Concat(keys.Map{{Action: keys.Enter, Help: "ui.snapshots.key.changes", Foot: true}, historyKey}, bindings, keys.Map{
 			{Action: keys.Restore, Help: "ui.snapshots.key.restore", Foot: true}, {Action: keys.Verify, Help: "ui.snapshots.key.verify", Foot: true},
 		})
-		if p.s.Back.Launcher != nil {
+		if l.s.Back.Launcher != nil {
 			bindings = append(bindings, keys.Binding{Action: keys.Rehearse, Help: "ui.snapshots.key.rehearse", Foot: true})
 		}
 	}
-	if p.s.Back.Files != nil {
+	if l.s.Back.Files != nil {
 		bindings = append(bindings, keys.Binding{Action: keys.File, Help: "ui.picker.offer", Foot: !selected})
 	}
-	if !p.s.HasEtcdAccess() {
+	if !l.s.HasEtcdAccess() {
 		bindings = slices.DeleteFunc(bindings, func(b keys.Binding) bool {
 			return b.Action == keys.Backup || b.Action == keys.Restore || b.Action == keys.File
 		})
@@ -89,98 +110,94 @@ func (p *screen) listSnapshotKeys() keys.Map {
 	})
 }
 
-func (p *screen) pressOnList(a keys.Action) tea.Cmd {
-	snap, selected := p.findSelected()
-	switch reselect := p.keepSelection(); {
-	case p.query.HandleAction(a):
+func (l *listView) press(a keys.Action) tea.Cmd {
+	snap, selected := l.findSelected()
+	switch reselect := l.keepSelection(); {
+	case l.query.HandleAction(a):
 		reselect()
 	case a == keys.Back:
-		p.s.Pop()
+		l.s.Pop()
 	case a == keys.Evidence:
-		p.s.Open(p.newSheet(msg.M("ui.snapshots.title.details"), slices.Concat(p.describeSelected(), p.describeSearch(), p.listCommands())))
+		l.s.Open(l.paint.newSheet(msg.M("ui.snapshots.title.details"), slices.Concat(l.describeSelected(), l.describeSearch(), l.listCommands())))
 	case a == keys.File:
-		return p.s.PickFile()
+		return l.s.PickFile()
 	case a == keys.Again:
-		return p.reloadList()
+		return l.reload()
 	case !selected:
-	case a == keys.Enter:
-		return p.loadChanges(p.chooseFile(snap), snap.Copy.Moment())
-	case a == keys.Versions:
-		return p.loadHistory(p.chooseFile(snap), snap.Copy.Moment(), kubeobject.Object{})
 	case a == keys.Verify:
-		return p.verifySnapshot(snap)
-	case a == keys.Rehearse && p.chooseFile(snap).Node != "":
-		p.s.Open(p.newSheet(msg.M("ui.snapshots.title.rehearse"), []block{
-			{text: msg.M("ui.snapshots.rehearse-local"), command: p.source.FormatCommand("rehearse"), copied: true},
+		return l.verifySnapshot(snap)
+	case a == keys.Rehearse && l.chooseFile(snap).Node != "":
+		l.s.Open(l.paint.newSheet(msg.M("ui.snapshots.title.rehearse"), []block{
+			{text: msg.M("ui.snapshots.rehearse-local"), command: l.source.FormatCommand("rehearse"), copied: true},
 		}))
 	case a == keys.Rehearse:
-		return launch.Run(p.source.FormatCommand("rehearse", p.chooseFile(snap).Name()))
+		return launch.Run(l.source.FormatCommand("rehearse", l.chooseFile(snap).Name()))
 	case a == keys.Restore:
-		return p.planRestore(p.chooseFile(snap))
+		return l.planRestore(l.chooseFile(snap))
 	}
 	return nil
 }
 
 // recordLive takes the live data from a new diagnosis.
-func (p *screen) recordLive(live snapshotview.Live) {
-	before := p.listing.Live
-	p.isOutdated = p.isOutdated || !p.listedAt.IsZero() && (live.Members != before.Members || live.Healthy != before.Healthy)
-	p.listing.Live = live
+func (l *listView) recordLive(live snapshotview.Live) {
+	before := l.listing.Live
+	l.isOutdated = l.isOutdated || !l.listedAt.IsZero() && (live.Members != before.Members || live.Healthy != before.Healthy)
+	l.listing.Live = live
 }
 
-// reloadList searches again, and keeps the selection.
-func (p *screen) reloadList() tea.Cmd {
-	if snap, selected := p.findSelected(); selected {
-		return p.loadList(snap.Files[0])
+// reload searches again, and keeps the selection.
+func (l *listView) reload() tea.Cmd {
+	if snap, selected := l.findSelected(); selected {
+		return l.load(snap.Files[0])
 	}
-	return p.loadList(snapshotview.File{})
+	return l.load(snapshotview.File{})
 }
 
-// loadList searches for snapshots, and selects the given one if it is found.
-func (p *screen) loadList(selected snapshotview.File) tea.Cmd {
-	cmd := p.startJob(msg.M("ui.snapshots.busy.list"), func(ctx context.Context) apply {
-		listing, err := p.source.ListSnapshots(ctx)
+// load searches for snapshots, and selects the given one if it is found.
+func (l *listView) load(selected snapshotview.File) tea.Cmd {
+	cmd := l.jobs.start(msg.M("ui.snapshots.busy.list"), func(ctx context.Context) apply {
+		listing, err := l.source.ListSnapshots(ctx)
 		return func() tea.Cmd {
 			if err != nil {
-				p.showError(msg.M("ui.snapshots.failed.list"), err, p.source.FormatCommand("snapshot", "list"))
+				l.jobs.showError(msg.M("ui.snapshots.failed.list"), err, l.source.FormatCommand("snapshot", "list"))
 				return nil
 			}
-			p.listing, p.listedAt = listing, p.s.Now()
-			p.at = max(0, p.findRow(selected))
+			l.listing, l.listedAt = listing, l.s.Now()
+			l.at = max(0, l.findRow(selected))
 			return nil
 		}
 	})
-	p.job.lists, p.isOutdated = true, false
+	l.jobs.job.lists, l.isOutdated = true, false
 	return cmd
 }
 
-func (p *screen) saveSnapshot() tea.Cmd {
-	command := p.source.FormatCommand("snapshot", "save")
-	return p.startJob(msg.M("ui.snapshots.busy.save"), func(ctx context.Context) apply {
-		saved, err := p.source.SaveSnapshot(ctx)
+func (l *listView) saveSnapshot() tea.Cmd {
+	command := l.source.FormatCommand("snapshot", "save")
+	return l.jobs.start(msg.M("ui.snapshots.busy.save"), func(ctx context.Context) apply {
+		saved, err := l.source.SaveSnapshot(ctx)
 		return func() tea.Cmd {
 			if err != nil {
-				p.showError(msg.M("ui.snapshots.failed.save"), err, command)
+				l.jobs.showError(msg.M("ui.snapshots.failed.save"), err, command)
 				return nil
 			}
-			p.verified[saved.File] = saved
+			l.verified[saved.File] = saved
 			blocks := append(describeVerification(saved), block{token: theme.Warn, text: msg.M("ui.snapshots.holds-secrets")})
-			p.showResult(p.newSheet(msg.M("ui.snapshots.title.saved"), append(blocks, describeCommands(command)...)))
-			return tea.Batch(p.loadList(saved.File), p.s.Collect()) // The diagnosis says which writes are at risk.
+			l.jobs.showResult(l.paint.newSheet(msg.M("ui.snapshots.title.saved"), append(blocks, describeCommands(command)...)))
+			return tea.Batch(l.load(saved.File), l.s.Collect()) // The diagnosis says which writes are at risk.
 		}
 	})
 }
 
 // verifySnapshot checks every copy of a snapshot, because its row speaks for all of them.
-func (p *screen) verifySnapshot(snap snapshotview.Snapshot) tea.Cmd {
+func (l *listView) verifySnapshot(snap snapshotview.Snapshot) tea.Cmd {
 	args := []string{"snapshot", "verify"}
 	for _, f := range snap.Files {
 		args = append(args, f.Name())
 	}
-	return p.startJob(msg.M("ui.snapshots.busy.verify"), func(ctx context.Context) apply {
+	return l.jobs.start(msg.M("ui.snapshots.busy.verify"), func(ctx context.Context) apply {
 		results, errs := make([]snapshotview.Verification, len(snap.Files)), make([]error, len(snap.Files))
 		for i, f := range snap.Files {
-			results[i], errs[i] = p.source.VerifySnapshot(ctx, f)
+			results[i], errs[i] = l.source.VerifySnapshot(ctx, f)
 		}
 		return func() tea.Cmd {
 			var blocks []block
@@ -188,42 +205,56 @@ func (p *screen) verifySnapshot(snap snapshotview.Snapshot) tea.Cmd {
 				if errs[i] != nil {
 					results[i] = snapshotview.Verification{File: f, Notes: []msg.Msg{msg.M("ui.snapshots.not-verified", "file", f.Name(), "why", explainError(errs[i]))}}
 				}
-				p.verified[f] = results[i]
+				l.verified[f] = results[i]
 				blocks = append(blocks, describeVerification(results[i])...)
 			}
-			p.showResult(p.newSheet(msg.M("ui.snapshots.title.verified"), append(blocks, describeCommands(p.source.FormatCommand(args...))...)))
+			l.jobs.showResult(l.paint.newSheet(msg.M("ui.snapshots.title.verified"), append(blocks, describeCommands(l.source.FormatCommand(args...))...)))
 			return nil
 		}
 	})
 }
 
 // planRestore opens the review of a restore.
-func (p *screen) planRestore(f snapshotview.File) tea.Cmd {
+func (l *listView) planRestore(f snapshotview.File) tea.Cmd {
 	request := backend.PlanRequest{Procedure: nodeops.ProcedureRestore, Snapshot: f.Path, SnapshotNode: cmp.Or(f.Node, etcdops.LocalNode)}
-	return p.startJob(msg.M("ui.snapshots.busy.plan"), func(ctx context.Context) apply {
-		plan, err := p.s.Back.Plan(ctx, request)
+	return l.jobs.start(msg.M("ui.snapshots.busy.plan"), func(ctx context.Context) apply {
+		plan, err := l.s.Back.Plan(ctx, request)
 		return func() tea.Cmd {
 			switch {
 			case err != nil:
-				p.showError(msg.M("ui.snapshots.failed.plan"), err, p.formatRestoreCommand(f))
-			case p.isOnTop():
-				return p.s.ShowPlan(plan, request)
+				l.jobs.showError(msg.M("ui.snapshots.failed.plan"), err, l.commands.formatRestore(f))
+			case l.jobs.isShown():
+				return l.s.ShowPlan(plan, request)
 			}
 			return nil
 		}
 	})
 }
 
-func (p *screen) formatRestoreCommand(f snapshotview.File) string {
-	return p.source.FormatCommand("plan", "restore", "--snapshot", nodepath.Join(cmp.Or(f.Node, etcdops.LocalNode), f.Path))
-}
-
 // listCommands returns the commands that do what the keys of the list do.
-func (p *screen) listCommands() []block {
-	commands := []string{p.formatCommand(), p.source.FormatCommand("snapshot", "save")}
-	if snap, ok := p.findSelected(); ok {
-		f := p.chooseFile(snap)
-		commands = append(commands, p.source.FormatCommand("snapshot", "verify", f.Name()), p.formatDiffCommand(f), p.formatRestoreCommand(f))
+func (l *listView) listCommands() []block {
+	commands := []string{l.formatCommand(), l.source.FormatCommand("snapshot", "save")}
+	if snap, ok := l.findSelected(); ok {
+		f := l.chooseFile(snap)
+		commands = append(commands, l.source.FormatCommand("snapshot", "verify", f.Name()), l.commands.formatDiff(f), l.commands.formatRestore(f))
 	}
 	return describeCommands(commands...)
+}
+
+// recordCounts notes how a snapshot differs from the live data, and selects it.
+func (l *listView) recordCounts(f snapshotview.File, counts objects.Counts) {
+	for i, snap := range l.listing.Snapshots {
+		if slices.Contains(snap.Files, f) {
+			l.listing.Snapshots[i].Since = &counts
+		}
+	}
+	l.at = max(0, l.findRow(f))
+}
+
+// formatCommand returns the command that lists the snapshots, or the selected one of this machine.
+func (l *listView) formatCommand() string {
+	if snap, ok := l.findSelected(); ok && snap.Copy.Node == "" {
+		return l.source.FormatCommand("snapshot", "list", snap.Files[0].Path)
+	}
+	return l.source.FormatCommand("snapshot", "list")
 }

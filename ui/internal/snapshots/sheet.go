@@ -3,7 +3,6 @@ package snapshots
 import (
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
@@ -23,22 +22,6 @@ type block struct {
 	command string
 	// copied puts the command among those that y copies.
 	copied bool
-}
-
-// newSheet returns a viewer of blocks. It has no border, so that its commands can be selected and pasted.
-func (p *screen) newSheet(title msg.Msg, blocks []block) overlay.Overlay {
-	viewer := overlay.NewViewer(p.s.Kit, title, func(w int) []string { return renderBlocks(p.s.Kit, blocks, w) })
-	viewer.Wide = true
-	var commands []string
-	for _, b := range blocks {
-		if b.copied {
-			commands = append(commands, text.Clean(b.command))
-		}
-	}
-	if len(commands) > 0 {
-		viewer.Plain = func() string { return strings.Join(commands, "\n") }
-	}
-	return viewer
 }
 
 func renderBlocks(kit overlay.Kit, blocks []block, w int) []string {
@@ -93,10 +76,6 @@ func describeError(err error) []block {
 	return blocks
 }
 
-func (p *screen) showError(title msg.Msg, err error, command string) {
-	p.showResult(p.newSheet(title, append(describeError(err), describeCommands(command)...)))
-}
-
 func describeVerification(v snapshotview.Verification) []block {
 	var blocks []block
 	for i, note := range v.Notes {
@@ -112,13 +91,13 @@ func describeVerification(v snapshotview.Verification) []block {
 }
 
 // describeChanges returns the full name of the selected object, the equivalent commands, and the last write's result.
-func (p *screen) describeChanges() []block {
-	tree := p.changes
+func (d *diffView) describeChanges() []block {
+	tree := d.changes
 	blocks := []block{{token: theme.Strong, text: msg.Raw(tree.file.Name())}}
-	commands := []string{p.formatTreeCommand()}
-	if id := p.preview.id; id != (kubeobject.Object{}) {
+	commands := []string{d.formatTreeCommand()}
+	if id := d.preview.id; id != (kubeobject.Object{}) {
 		blocks = append(blocks, block{text: msg.Raw(id.String())})
-		commands = append(commands, p.formatGetCommand(tree.file, id, p.findVersion().Until))
+		commands = append(commands, d.commands.formatGet(tree.file, id, d.findVersion().Until))
 	}
 	if tree.Omitted > 0 {
 		blocks = append(blocks, block{token: theme.Warn, text: msg.M("ui.snapshots.omitted-why", "max", snapshotview.MaxChanges)})
@@ -134,12 +113,29 @@ func (p *screen) describeChanges() []block {
 	for i := range blocks { // y copies the kubectl commands then
 		blocks[i].copied = false
 	}
-	return slices.Concat(blocks, []block{{}}, p.describeExports(tree.file, tree.exports))
+	return slices.Concat(blocks, []block{{}}, d.commands.describeExports(tree.file, tree.exports))
+}
+
+// describeNotes returns a titled list. A text without arguments is not repeated for the next command.
+func describeNotes(title msg.Msg, token theme.Token, notes []snapshotview.Note) []block {
+	if len(notes) == 0 {
+		return nil
+	}
+	blocks := []block{{}, {token: token, text: title}}
+	notes = snapshotview.MergeNotes(notes)
+	for i, n := range notes {
+		b := block{text: n.Text, item: true, command: n.Command}
+		if i > 0 && n.Command != "" && len(n.Text.Args) == 0 && n.Text.ID == notes[i-1].Text.ID {
+			b.text = msg.Msg{}
+		}
+		blocks = append(blocks, b)
+	}
+	return blocks
 }
 
 // describeExports returns what `snapshot get` says of each file: what is missing first, and the warnings before the
 // commands that they are about. y copies only the commands that restore the objects.
-func (p *screen) describeExports(f snapshotview.File, exports []snapshotview.Export) []block {
+func (c commands) describeExports(f snapshotview.File, exports []snapshotview.Export) []block {
 	var all snapshotview.Export
 	var blocks []block
 	for _, e := range exports {
@@ -176,26 +172,9 @@ func (p *screen) describeExports(f snapshotview.File, exports []snapshotview.Exp
 	blocks = append(blocks, describeNotes(msg.M("undelete.title.recreated"), theme.Strong, all.Recreated)...)
 	blocks = append(blocks, block{}, block{token: theme.Dim, text: msg.M("undelete.bookkeeping")}, block{token: theme.Dim, text: msg.M("ui.snapshots.equivalent")})
 	for _, e := range exports {
-		b := block{command: p.formatGetCommand(f, e.Object, e.Until)}
+		b := block{command: c.formatGet(f, e.Object, e.Until)}
 		if e.Object.Kind == namespaceKind && e.Wanted > 0 {
 			b.token, b.text = theme.Dim, msg.M("ui.snapshots.equivalent.namespace")
-		}
-		blocks = append(blocks, b)
-	}
-	return blocks
-}
-
-// describeNotes returns a titled list. A text without arguments is not repeated for the next command.
-func describeNotes(title msg.Msg, token theme.Token, notes []snapshotview.Note) []block {
-	if len(notes) == 0 {
-		return nil
-	}
-	blocks := []block{{}, {token: token, text: title}}
-	notes = snapshotview.MergeNotes(notes)
-	for i, n := range notes {
-		b := block{text: n.Text, item: true, command: n.Command}
-		if i > 0 && n.Command != "" && len(n.Text.Args) == 0 && n.Text.ID == notes[i-1].Text.ID {
-			b.text = msg.Msg{}
 		}
 		blocks = append(blocks, b)
 	}

@@ -13,21 +13,21 @@ import (
 
 // searchAuditLogs shows who deleted or changed the selected object. It runs only on a key, because it reads
 // gigabytes on the nodes.
-func (p *screen) searchAuditLogs() tea.Cmd {
-	f, id := p.changes.file, p.preview.id
-	command := p.source.FormatCommand("who", strings.ToLower(id.Kind), strings.TrimPrefix(id.Namespace+"/"+id.Name, "/"))
-	return p.startJob(msg.M("ui.snapshots.busy.who"), func(ctx context.Context) apply {
-		found, err := p.source.SearchAuditLogs(ctx, f, id)
+func (d *diffView) searchAuditLogs() tea.Cmd {
+	f, id := d.changes.file, d.preview.id
+	command := d.source.FormatCommand("who", strings.ToLower(id.Kind), strings.TrimPrefix(id.Namespace+"/"+id.Name, "/"))
+	return d.jobs.start(msg.M("ui.snapshots.busy.who"), func(ctx context.Context) apply {
+		found, err := d.source.SearchAuditLogs(ctx, f, id)
 		return func() tea.Cmd {
 			if err != nil {
-				p.showError(msg.M("ui.snapshots.failed.who"), err, command)
+				d.jobs.showError(msg.M("ui.snapshots.failed.who"), err, command)
 				return nil
 			}
 			equivalent := describeCommands(command)
 			for i := range equivalent { // y prefers the commands that restore the object
 				equivalent[i].copied = equivalent[i].copied && len(found.Commands) == 0
 			}
-			p.showResult(p.newSheet(msg.M("ui.snapshots.title.who"), append(describeAttribution(found), equivalent...)))
+			d.jobs.showResult(d.paint.newSheet(msg.M("ui.snapshots.title.who"), append(describeAttribution(found), equivalent...)))
 			return nil
 		}
 	})
