@@ -15,7 +15,7 @@ type commandReady struct{ backend.Shell }
 
 // openPalette opens the list of actions. On the tabs it also takes a command line.
 func (m *model) openPalette() {
-	palette := overlay.NewPalette(m.s.Kit, append(m.s.Top().Keys(), m.everywhere()...).ListShown(), m.run)
+	palette := overlay.NewPalette(m.s.Kit, append(m.s.Screens.Top().Keys(), m.everywhere()...).ListShown(), m.run)
 	if source, ok := m.findLauncher(); ok {
 		palette.Commands, palette.RunCommand = source.ListCommands(), launch.Run
 	}
@@ -25,7 +25,7 @@ func (m *model) openPalette() {
 // findLauncher returns the backend if it may run commands now: never in a drill, whose trainee has no shell, nor beside a run.
 func (m *model) findLauncher() (backend.Launcher, bool) {
 	_, onTab := m.findActiveTab()
-	return m.s.Back.Launcher, m.s.Back.Launcher != nil && onTab && !m.s.Running && !m.s.Starting()
+	return m.s.Back.Launcher, m.s.Back.Launcher != nil && onTab && !m.s.Run.IsActive() && !m.s.Run.Starting
 }
 
 // handleLaunch hands the terminal to a command, and refreshes the diagnosis afterwards.
@@ -45,11 +45,11 @@ func (m *model) handleLaunch(message tea.Msg) tea.Cmd {
 			return commandReady{command}
 		})
 	case commandReady:
-		m.s.CloseWatch() // The command may stop etcd.
+		m.s.Deletions.Close() // The command may stop etcd.
 		return tea.Exec(message.Shell, func(err error) tea.Msg { return launch.Ended{Err: err} })
 	case launch.Ended:
 		if message.Err != nil {
-			m.s.Flash(msg.M("ui.error.plain", "error", message.Err.Error()))
+			m.s.Flash.Show(msg.M("ui.error.plain", "error", message.Err.Error()))
 		}
 		return m.s.RefreshAfterCommand()
 	}

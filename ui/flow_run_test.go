@@ -24,7 +24,7 @@ func TestAnswerNeverBecomesCommands(t *testing.T) {
 			plan.Stages[i].Steps[j].Effect = remote.Change
 		}
 	}
-	d.m.s.Push(screens.NewReview(d.m.s, plan, backend.PlanRequest{}))
+	d.m.s.Screens.Push(screens.NewReview(d.m.s, plan, backend.PlanRequest{}))
 	d.press("enter", "y", "e", "s", "x")
 	d.pass(overlay.Grace)
 	d.shows("RUNNING", "p pause")
@@ -279,7 +279,7 @@ func TestEnterWhileTheReportIsWrittenOpensIt(t *testing.T) {
 	d.toExecute().pass(5 * time.Minute)
 	d.press("enter").shows("Writing the report")
 	d.update(d.held)
-	if _, opened := d.m.s.Top().(*screens.Report); !opened {
+	if _, opened := d.m.s.Screens.Top().(*screens.Report); !opened {
 		t.Errorf("the key was lost:\n%s", d.screen())
 	}
 }

@@ -124,7 +124,7 @@ func TestConfirmationRefuses(t *testing.T) {
 		d.toReview().press("enter")
 		d.write(typed)
 		d.press("enter")
-		if len(d.f.approvals) != 0 || d.m.s.Running {
+		if len(d.f.approvals) != 0 || d.m.s.Run.IsActive() {
 			t.Fatalf("%q was accepted", typed)
 		}
 		d.press("esc")
@@ -235,7 +235,7 @@ func TestBlockedProcedureCannotBePlanned(t *testing.T) {
 func TestHardBlockInPlan(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
 	d.toReview()
-	r := d.m.s.Top().(*screens.Review)
+	r := d.m.s.Screens.Top().(*screens.Review)
 	plan := d.f.plan2()
 	plan.Guards = append(plan.Guards, d.f.finding("lease", "block", "another run holds the lock", ""))
 	*r = *screens.NewReview(d.m.s, plan, backend.PlanRequest{})
@@ -254,7 +254,7 @@ func TestRefusedStart(t *testing.T) {
 		d := drive(t, "en", "one-down", 80, 24, func(f *fake) { f.startErr = err })
 		d.toExecute()
 		d.shows("Not started", "Nothing was changed")
-		if d.m.s.Running {
+		if d.m.s.Run.IsActive() {
 			t.Errorf("%v: the header says that a run goes on", err)
 		}
 		d.press("esc")

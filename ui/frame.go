@@ -73,7 +73,7 @@ func b2i(b bool) int {
 // body is the screen, its lower part covered by the overlay on top.
 func (m *model) body(w, h int) []string {
 	coach := m.coach(w, h)
-	lines := m.s.Top().Lines(w, h-len(coach))
+	lines := m.s.Screens.Top().Lines(w, h-len(coach))
 	if len(coach) > 0 {
 		for len(lines) < h-len(coach) {
 			lines = append(lines, "")
@@ -81,8 +81,8 @@ func (m *model) body(w, h int) []string {
 		lines = append(lines, coach...)
 	}
 	top, ok := m.s.Overlays.Top()
-	if m.s.Halted() {
-		top, ok = m.s.Halt(), true
+	if m.s.Seat.Halted() {
+		top, ok = m.s.Seat.Halt(), true
 	}
 	if !ok {
 		return lines[:min(len(lines), h)]
@@ -144,7 +144,7 @@ func (m *model) coach(w, h int) []string {
 	if _, ok := m.s.Overlays.Top(); ok {
 		return nil
 	}
-	next := m.s.P.S(m.s.Top().Coach())
+	next := m.s.P.S(m.s.Screens.Top().Coach())
 	if next == "" {
 		return nil
 	}
@@ -192,21 +192,21 @@ func (m *model) renderMode() string {
 		return t.S(theme.Warn, p.T("ui.offline"))
 	}
 	mode := t.S(theme.Good, p.T("ui.readonly"))
-	if m.s.Top().Step() == screens.StepReview {
+	if m.s.Screens.Top().Step() == screens.StepReview {
 		mode = t.S(theme.Good, p.T("ui.preview"))
 	}
 	if top, _ := m.s.Overlays.Top(); isConfirmation(top) || m.showsOwnRun() { // A change is at hand, or was just made.
 		mode = ""
 	}
-	if m.s.Preparing {
+	if m.s.Run.Preparing {
 		mode = t.S(theme.Warn, p.T("ui.preparing"))
 	}
-	if m.s.Running {
+	if m.s.Run.IsActive() {
 		word := "ui.running"
 		switch {
-		case m.s.Stopping:
+		case m.s.Run.Stopping:
 			word = "ui.stopping"
-		case m.s.Paused:
+		case m.s.Run.Paused:
 			word = "ui.paused"
 		}
 		mode = widget.Badge(t, theme.Accent, p.T(word))
@@ -216,7 +216,7 @@ func (m *model) renderMode() string {
 
 // showsOwnRun reports whether a run of this wizard, or its report, is on the screen.
 func (m *model) showsOwnRun() bool {
-	switch m.s.Top().(type) {
+	switch m.s.Screens.Top().(type) {
 	case *screens.Execute, *screens.Report:
 		return true
 	}
@@ -244,7 +244,7 @@ func (m *model) place(room int) string {
 		}
 		return text.Cut(active, room)
 	}
-	top := m.s.Top()
+	top := m.s.Screens.Top()
 	if own := top.Place(); !own.Zero() {
 		return m.s.T.S(theme.Accent, text.Cut(m.s.P.S(own), room))
 	}
@@ -273,11 +273,11 @@ func (m *model) place(room int) string {
 
 // footer shows a message for a while, else the keys that matter here.
 func (m *model) footer(w int) string {
-	if m.s.Halted() {
+	if m.s.Seat.Halted() {
 		return ""
 	}
 	said := ""
-	if f, ok := m.s.Flashing(); ok {
+	if f, ok := m.s.Flash.Current(); ok {
 		said = m.s.T.S(theme.Accent, text.Cut(m.s.P.S(f), w))
 		if _, open := m.s.Overlays.Top(); !open {
 			return said
@@ -285,12 +285,12 @@ func (m *model) footer(w int) string {
 		said += "   " // whoever has a window before him needs the key that closes it
 		w -= text.Width(said)
 	}
-	bindings := append(keys.Map(nil), m.s.Top().Keys()...)
+	bindings := append(keys.Map(nil), m.s.Screens.Top().Keys()...)
 	if top, ok := m.s.Overlays.Top(); ok {
 		bindings = top.Keys()
-	} else if own, ok := m.s.Top().(interface{ TypingKeys() keys.Map }); ok {
+	} else if own, ok := m.s.Screens.Top().(interface{ TypingKeys() keys.Map }); ok {
 		bindings = own.TypingKeys()
-	} else if typist, ok := m.s.Top().(screens.Typist); ok && typist.Typing() {
+	} else if typist, ok := m.s.Screens.Top().(screens.Typist); ok && typist.Typing() {
 		bindings = keys.Map{{Action: keys.Enter, Help: "ui.key.accept", Foot: true}, {Action: keys.Back, Help: "ui.key.close", Foot: true}}
 	} else {
 		_, onTab := m.findActiveTab()

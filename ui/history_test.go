@@ -228,8 +228,8 @@ func TestHistoryResumesTheSelectedRunAfterTheQuestion(t *testing.T) {
 	}
 	d.pass(time.Second)
 	d.press("C", "y")
-	if !slices.Equal(f.resumed, []string{id}) || !d.m.s.Running {
-		t.Fatalf("resumed %v, running: %v", f.resumed, d.m.s.Running)
+	if !slices.Equal(f.resumed, []string{id}) || !d.m.s.Run.IsActive() {
+		t.Fatalf("resumed %v, running: %v", f.resumed, d.m.s.Run.IsActive())
 	}
 	d.pass(time.Minute)
 	d.press("esc", "4").shows("Runs, 1 of 6")
@@ -253,12 +253,12 @@ func TestHistoryTakesOverOnlyAStaleLease(t *testing.T) {
 	d.pass(time.Second)
 	held.Stale = true
 	d.press("esc", "C", "y").pass(time.Second)
-	if d.press("enter"); d.m.s.Running {
+	if d.press("enter"); d.m.s.Run.IsActive() {
 		t.Fatal("taken over without the cluster's name")
 	}
 	d.write("nova-prod")
-	if d.press("enter"); !d.m.s.Running || f.resumed[len(f.resumed)-1] != f.stored[rowOnNodes].ID {
-		t.Errorf("resumed %v, running: %v", f.resumed, d.m.s.Running)
+	if d.press("enter"); !d.m.s.Run.IsActive() || f.resumed[len(f.resumed)-1] != f.stored[rowOnNodes].ID {
+		t.Errorf("resumed %v, running: %v", f.resumed, d.m.s.Run.IsActive())
 	}
 }
 

@@ -169,7 +169,7 @@ func TestLeavingKeepsTheManualRepair(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d.press("esc").update(screens.ShowManualPlan{From: d.m.s.Top(), Plan: plan})
+	d.press("esc").update(screens.ShowManualPlan{From: d.m.s.Screens.Top(), Plan: plan})
 	d.shows("This plan starts from the half-repaired cluster")
 	d.press("esc", "x", "down", "enter").shows("Restart members")
 }

@@ -25,7 +25,7 @@ func (m *model) scroll(mouse tea.Mouse) tea.Cmd {
 		return nil
 	}
 	up, down := tea.KeyUp, tea.KeyDown
-	if top == nil && m.s.Top().Step() == screens.StepExecute && !m.s.Running { // There the arrows choose how to continue.
+	if top == nil && m.s.Screens.Top().Step() == screens.StepExecute && !m.s.Run.IsActive() { // There the arrows choose how to continue.
 		up, down = tea.KeyPgUp, tea.KeyPgDown
 	}
 	switch mouse.Button {
@@ -41,17 +41,17 @@ func (m *model) scroll(mouse tea.Mouse) tea.Cmd {
 // click selects a row, a tab or a key of the footer. It answers no question: nothing is changed by the mouse alone.
 func (m *model) click(mouse tea.Mouse) tea.Cmd {
 	target, found := m.zones.Find(mouse.X, mouse.Y)
-	if _, covered := m.s.Overlays.Top(); !found || covered || m.s.Halted() || mouse.Button != tea.MouseLeft {
+	if _, covered := m.s.Overlays.Top(); !found || covered || m.s.Seat.Halted() || mouse.Button != tea.MouseLeft {
 		return nil
 	}
-	if typist, ok := m.s.Top().(screens.Typist); ok && typist.Typing() && target.Kind == zone.Key {
+	if typist, ok := m.s.Screens.Top().(screens.Typist); ok && typist.Typing() && target.Kind == zone.Key {
 		return nil
 	}
 	if target.Kind != zone.Key {
-		return m.s.Top().Update(target)
+		return m.s.Screens.Top().Update(target)
 	}
 	action := keys.Action(target.Name)
-	if m.s.Top().Step() == screens.StepExecute && (action == keys.Enter || action == keys.Pause) { // They can resume a run.
+	if m.s.Screens.Top().Step() == screens.StepExecute && (action == keys.Enter || action == keys.Pause) { // They can resume a run.
 		return nil
 	}
 	return m.run(action)

@@ -63,16 +63,16 @@ func TestMouseIsReleasedForSelectingText(t *testing.T) {
 	expect(tea.MouseModeNone, "after M")
 	d.press("M")
 	expect(tea.MouseModeCellMotion, "after M again")
-	d.m.s.Push(screens.NewReport(d.m.s, report.Summary{Headline: msg.Raw("Done."), Cleanup: []report.Cleanup{{Node: "master-1", Line: "rm -r /old"}}}, "1"))
+	d.m.s.Screens.Push(screens.NewReport(d.m.s, report.Summary{Headline: msg.Raw("Done."), Cleanup: []report.Cleanup{{Node: "master-1", Line: "rm -r /old"}}}, "1"))
 	expect(tea.MouseModeNone, "beside a command")
 }
 
 func TestMouseResumesNothing(t *testing.T) {
 	d := drive(t, "en", "one-down", 120, 36, func(f *fake) { f.ending = "failed" })
 	d.toExecute().pass(15 * time.Second)
-	before := d.m.s.Top()
+	before := d.m.s.Screens.Top()
 	d.update(tea.MouseWheelMsg{Button: tea.MouseWheelDown})
-	if d.press("down").click("enter choose"); d.m.s.Top() != before {
+	if d.press("down").click("enter choose"); d.m.s.Screens.Top() != before {
 		t.Errorf("a click has left the stopped run:\n%s", d.screen())
 	}
 }

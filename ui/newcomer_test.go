@@ -187,7 +187,7 @@ func TestNoSentenceIsCutInSilence(t *testing.T) {
 func TestWhatWasLostIsRead(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
 	long := "rm -rf -- /var/lib/" + strings.Repeat("x", 70) + "/end"
-	d.m.s.Push(screens.NewReport(d.m.s, report.Summary{
+	d.m.s.Screens.Push(screens.NewReport(d.m.s, report.Summary{
 		Proved: true, Headline: msg.Raw("Verified healthy."), Loss: loseAtMost(msg.Raw("What was written since noon is lost.")),
 		Cleanup: []report.Cleanup{{Node: "master-1", Line: long}},
 	}, "1"))
@@ -206,7 +206,7 @@ func TestTermsGiveWayToStages(t *testing.T) {
 	d.toReview()
 	plan := d.f.plan(backend.PlanRequest{Procedure: nodeops.ProcedureRestore})
 	plan.Kept = msg.Raw(strings.Repeat("Everything is kept. ", 8))
-	d.m.s.Push(screens.NewReview(d.m.s, plan, backend.PlanRequest{}))
+	d.m.s.Screens.Push(screens.NewReview(d.m.s, plan, backend.PlanRequest{}))
 	d.shows("All writes after", "enter shows losses and terms", "1 Take a safety snapshot", "3 Rejoin the member")
 	d.press("end")
 	d.shows("from here, rollback loses new writes")

@@ -36,7 +36,7 @@ func TestSavedDiagnosisDoesNotAge(t *testing.T) {
 func TestSavedPlanCannotBeConfirmed(t *testing.T) {
 	d := driveSaved(t, "one-down", backend.Recording{}).toReview().press("enter")
 	d.shows("offline", "nothing can be run")
-	if _, open := d.m.s.Overlays.Top(); open || d.m.s.Top().Step() != screens.StepReview {
+	if _, open := d.m.s.Overlays.Top(); open || d.m.s.Screens.Top().Step() != screens.StepReview {
 		t.Errorf("not on the plan:\n%s", d.screen())
 	}
 }

@@ -20,33 +20,33 @@ func (m *model) askQuit() tea.Cmd {
 	case m.s.Manual != nil:
 		about = m.s.Manual.WarnOfLeaving()
 	case m.s.Graded():
-	case m.s.Seated():
+	case m.s.Seat != nil:
 		about = msg.M("host.quit.seat")
 		later, running = about, msg.M("host.quit.running")
 	case m.s.Info.Drill != "":
 		about = msg.M("ui.quit.drill")
 		later, running = about, msg.M("ui.quit.running-drill")
-	case m.s.Starting():
+	case m.s.Run.Starting:
 		about = msg.M("ui.quit.starting")
 	}
 	switch {
-	case !m.s.Running && about.Zero() && !m.s.Starting():
+	case !m.s.Run.IsActive() && about.Zero() && !m.s.Run.Starting:
 		return now()
-	case !m.s.Running:
+	case !m.s.Run.IsActive():
 		m.s.Open(overlay.NewMenu(m.s.Kit, msg.M("ui.quit.title"), about, []overlay.Item{
 			{Label: msg.M("ui.quit.yes"), Do: now}, {Label: msg.M("ui.quit.no")},
 		}).Again(now))
 		return nil
 	}
-	goOn := m.s.Hold()
+	goOn := m.s.Run.Hold()
 	stopAndQuit := func() tea.Cmd {
 		m.leaveAtEnd = true
-		m.s.StopRun()
+		m.s.Run.Stop()
 		return m.leave()
 	}
-	m.s.OpenForRun(overlay.NewMenu(m.s.Kit, msg.M("ui.quit.running"), running, []overlay.Item{
+	m.s.Open(m.s.Run.Attach(overlay.NewMenu(m.s.Kit, msg.M("ui.quit.running"), running, []overlay.Item{
 		{Label: msg.M("ui.quit.stay"), Do: goOn},
 		{Label: msg.M("ui.quit.stop"), Note: later, Do: stopAndQuit},
-	}).Again(stopAndQuit).Else(goOn).Lead(m.s.RenderRunState))
+	}).Again(stopAndQuit).Else(goOn).Lead(m.s.RenderRunState)))
 	return nil
 }

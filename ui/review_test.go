@@ -53,7 +53,7 @@ func buildLabPlan(t testing.TB, procedure string) engine.Plan {
 func openReview(t *testing.T, lang string, plan engine.Plan, w, h int) *driver {
 	t.Helper()
 	d := drive(t, lang, "one-down", w, h, nil).toDiagnose()
-	d.m.s.Push(screens.NewReview(d.m.s, plan, backend.PlanRequest{}))
+	d.m.s.Screens.Push(screens.NewReview(d.m.s, plan, backend.PlanRequest{}))
 	return d
 }
 

@@ -63,7 +63,8 @@ type (
 
 func newModel(b backend.Services, l look, w world) *model {
 	m := newRoot(l, w)
-	m.s.Back, m.s.Info, m.s.Listed = b, b.Cluster(), l.list
+	m.s.Use(b)
+	m.s.Listed = l.list
 	if b.Trainer != nil && b.Trainer.Drill().Task != "" { // A task has its own screen, and connects to no node.
 		m.first = drillsview.NewTask(m.s, b.Trainer)
 		return m
@@ -105,14 +106,14 @@ func newRoot(l look, w world) *model {
 	s := &screens.Wizard{
 		Kit: overlay.Kit{P: text.New(l.lang), T: theme.New(l.colour, l.ascii)},
 		Now: w.now, After: w.after, Do: w.do, Send: w.send,
-		PullEvery: pull, Opened: w.now(),
+		PullEvery: pull, Opened: w.now(), Flash: screens.Flash{Now: w.now},
 	}
 	return &model{s: s, askBackground: l.askBackground, chosen: -1, openTabs: map[keys.Action]screens.Screen{}}
 }
 
 // Init implements tea.Model.
 func (m *model) Init() tea.Cmd {
-	cmds := []tea.Cmd{m.s.Push(m.first), m.tick()}
+	cmds := []tea.Cmd{m.s.Screens.Push(m.first), m.tick()}
 	if m.s.Back.Backend != nil {
 		cmds = append(cmds, m.nextQuestion())
 	}
@@ -168,9 +169,9 @@ func (m *model) Update(t tea.Msg) (tea.Model, tea.Cmd) {
 		return m, m.click(t.Mouse())
 	case tea.PasteMsg:
 		m.paste(t.Content)
-		return m, m.s.Top().Update(t)
+		return m, m.s.Screens.Top().Update(t)
 	case overlay.Copy:
-		m.s.Flash(msg.M("ui.copied"))
+		m.s.Flash.Show(msg.M("ui.copied"))
 		return m, tea.SetClipboard(t.Text)
 	case quit:
 		return m, m.askQuit()
@@ -182,25 +183,25 @@ func (m *model) Update(t tea.Msg) (tea.Model, tea.Cmd) {
 func (m *model) handle(t tea.Msg) tea.Cmd {
 	switch t := t.(type) {
 	case screens.Tick:
-		return tea.Batch(m.tick(), m.s.TellTrainer(), m.s.Handle(t))
+		return tea.Batch(m.tick(), m.s.Seat.TellTrainer(), m.s.Handle(t))
 	case screens.FactsCollected:
 		m.s.Apply(t)
 	case screens.Saved:
 		if t.Err != nil {
-			m.s.Flash(msg.M("ui.save-failed", "error", t.Err.Error()))
+			m.s.Flash.Show(msg.M("ui.save-failed", "error", t.Err.Error()))
 		} else {
-			m.s.Flash(msg.M("ui.saved", "path", t.Path))
+			m.s.Flash.Show(msg.M("ui.saved", "path", t.Path))
 		}
 	case questionAsked:
 		return m.ask(t)
 	case questionGone:
 		m.s.Overlays.Close(t.prompt)
 	case screens.PickFile:
-		if m.s.Top() == t.From {
-			return m.s.Push(snapshots.NewPicker(m.s, t.Rebuild || m.s.Facts.IsBlank()))
+		if m.s.Screens.Top() == t.From {
+			return m.s.Screens.Push(snapshots.NewPicker(m.s, t.Rebuild || m.s.Facts.IsBlank()))
 		}
 	case screens.ShowManualPlan:
-		if m.s.Top() == t.From {
+		if m.s.Screens.Top() == t.From {
 			return runbookview.Open(m.s, t.Plan)
 		}
 	case screens.Leave:
@@ -231,7 +232,7 @@ func (m *model) leaveCluster(to screens.Leave) tea.Cmd {
 // come when its screen is no longer on top.
 func (m *model) broadcast(t tea.Msg) tea.Cmd {
 	var cmds []tea.Cmd
-	all := slices.Clone(m.s.Stack())
+	all := slices.Clone(m.s.Screens.List())
 	for _, t := range tabs {
 		if sc := m.openTabs[t.action]; sc != nil && !slices.Contains(all, sc) {
 			all = append(all, sc)
@@ -248,7 +249,7 @@ func (m *model) broadcast(t tea.Msg) tea.Cmd {
 
 // leave ends the program once a run that was to be waited for has ended.
 func (m *model) leave() tea.Cmd {
-	if m.leaveAtEnd && !m.s.Running {
+	if m.leaveAtEnd && !m.s.Run.IsActive() {
 		m.leaving = true
 		return tea.Quit
 	}
@@ -288,7 +289,7 @@ var everywhere = keys.Map{
 
 // everywhere are those of this wizard. Where a trainer hosts the drill there is no shell to go back to.
 func (m *model) everywhere() keys.Map {
-	if !m.s.Seated() {
+	if m.s.Seat == nil {
 		return slices.Concat(m.listShortcuts(), m.listTabKeys(), everywhere)
 	}
 	return slices.DeleteFunc(slices.Clone(everywhere), func(b keys.Binding) bool { return b.Action == keys.Suspend })
@@ -298,12 +299,12 @@ func (m *model) everywhere() keys.Map {
 // or as an action to the screen or the root. What the footer flashes goes: it
 // covers the keys, and whoever presses one has seen it.
 func (m *model) key(k tea.KeyPressMsg) tea.Cmd {
-	m.s.Flash(msg.Msg{})
-	m.s.Typed(k)
+	m.s.Flash.Show(msg.Msg{})
+	m.s.Seat.Typed(k)
 	switch {
 	case k.Keystroke() == "ctrl+l":
 		return tea.ClearScreen
-	case m.s.Halted():
+	case m.s.Seat.Halted():
 		return nil
 	case k.Keystroke() == "ctrl+z":
 		return m.act(keys.Suspend)
@@ -325,7 +326,7 @@ func (m *model) key(k tea.KeyPressMsg) tea.Cmd {
 
 // routeKey gives a key to the screen on top, or else to the root.
 func (m *model) routeKey(k tea.KeyPressMsg) tea.Cmd {
-	top := m.s.Top()
+	top := m.s.Screens.Top()
 	if typist, ok := top.(screens.Typist); ok && typist.Typing() {
 		return typist.Type(k)
 	}
@@ -345,18 +346,18 @@ func (m *model) routeKey(k tea.KeyPressMsg) tea.Cmd {
 func (m *model) act(a keys.Action) tea.Cmd {
 	switch a {
 	case keys.Help:
-		m.s.Open(overlay.NewHelp(m.s.Kit, m.s.DescribeTop(), m.s.Top().Keys(), m.everywhere()))
+		m.s.Open(overlay.NewHelp(m.s.Kit, m.s.DescribeTop(), m.s.Screens.Top().Keys(), m.everywhere()))
 	case keys.Palette:
 		m.openPalette()
 	case keys.Mouse:
 		m.mouseOff = !m.mouseOff
-		m.s.Flash(msg.M("ui.mouse", "off", m.mouseOff))
+		m.s.Flash.Show(msg.M("ui.mouse", "off", m.mouseOff))
 	case keys.Language:
 		m.s.P.Switch()
 	case keys.Repaint:
 		return tea.ClearScreen
 	case keys.Suspend:
-		if !m.s.Seated() { // there nobody could wake it again
+		if m.s.Seat == nil { // there nobody could wake it again
 			return tea.Suspend
 		}
 	case keys.Quit:
@@ -369,8 +370,8 @@ func (m *model) act(a keys.Action) tea.Cmd {
 
 // run does an action chosen from the palette.
 func (m *model) run(a keys.Action) tea.Cmd {
-	if a != keys.Quit && slices.ContainsFunc(m.s.Top().Keys(), func(b keys.Binding) bool { return b.Action == a }) {
-		return m.s.Top().Press(keys.Press{Action: a})
+	if a != keys.Quit && slices.ContainsFunc(m.s.Screens.Top().Keys(), func(b keys.Binding) bool { return b.Action == a }) {
+		return m.s.Screens.Top().Press(keys.Press{Action: a})
 	}
 	if slices.ContainsFunc(m.everywhere(), func(b keys.Binding) bool { return b.Action == a }) {
 		return m.act(a)
@@ -379,14 +380,14 @@ func (m *model) run(a keys.Action) tea.Cmd {
 }
 
 func (m *model) paste(content string) {
-	if m.s.Halted() {
+	if m.s.Seat.Halted() {
 		return
 	}
 	if _, ok := m.s.Overlays.Top(); ok {
 		m.s.Overlays.Paste(content, m.s.Now())
 		return
 	}
-	if typist, ok := m.s.Top().(screens.Typist); ok && typist.Typing() {
+	if typist, ok := m.s.Screens.Top().(screens.Typist); ok && typist.Typing() {
 		typist.Paste(content)
 	}
 }

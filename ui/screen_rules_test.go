@@ -140,7 +140,7 @@ var english = text.New("en")
 // checkKeys runs after each key of every test, and on every golden view.
 func (d *driver) checkKeys() {
 	d.t.Helper()
-	bindings := slices.Concat(d.m.s.Top().Keys(), d.m.everywhere())
+	bindings := slices.Concat(d.m.s.Screens.Top().Keys(), d.m.everywhere())
 	if top, ok := d.m.s.Overlays.Top(); ok {
 		bindings = top.Keys()
 	}

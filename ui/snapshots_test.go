@@ -323,7 +323,7 @@ func TestSnapshotListSaysThatItsComparisonIsOutdated(t *testing.T) {
 	d.pass(2 * time.Second)
 	d.hides("deleted after this comparison")
 	deletions(f.fake)
-	d.m.s.CloseWatch() // The fake reports deletions only when a watch opens.
+	d.m.s.Deletions.Close() // The fake reports deletions only when a watch opens.
 	d.pass(5 * time.Second)
 	d.shows("deleted after this comparison")
 	d.press("a").hides("deleted after this comparison")

@@ -47,7 +47,7 @@ func (*snapshotFake) ListLostChanges(_ context.Context, since, written time.Time
 func TestRestorePlanShowsWhoseChangesAreLost(t *testing.T) {
 	d, _ := openSnapshots(t, "en", "healthy")
 	plan := buildLabPlan(t, "restore")
-	d.m.s.Push(screens.NewReview(d.m.s, plan, backend.PlanRequest{}))
+	d.m.s.Screens.Push(screens.NewReview(d.m.s, plan, backend.PlanRequest{}))
 	d.shows("u who changed it")
 	d.pressAndWait("u")
 	stated, _ := plan.Lost[0].Args["time"].(string)
@@ -55,7 +55,7 @@ func TestRestorePlanShowsWhoseChangesAreLost(t *testing.T) {
 	d.shows("Possibly lost. The snapshot was taken between", "bob: 2 changes")
 
 	d, _ = openSnapshots(t, "en", "healthy")
-	d.m.s.Push(screens.NewReview(d.m.s, buildLabPlan(t, "rejoin"), backend.PlanRequest{}))
+	d.m.s.Screens.Push(screens.NewReview(d.m.s, buildLabPlan(t, "rejoin"), backend.PlanRequest{}))
 	d.pressAndWait("u")
 	d.hides("hose changes")
 }

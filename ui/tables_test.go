@@ -62,7 +62,7 @@ func TestKeptKeysReachNoOtherScreen(t *testing.T) {
 	_, plan := d.m.Update(key("R"))
 	d.press("enter").write(d.f.Cluster().Name)
 	d.press("enter").run(plan)
-	if _, covered := d.m.s.Overlays.Top(); covered || d.m.s.Top().Step() != screens.StepReview {
+	if _, covered := d.m.s.Overlays.Top(); covered || d.m.s.Screens.Top().Step() != screens.StepReview {
 		t.Errorf("the keys have reached the plan:\n%s", d.screen())
 	}
 }

@@ -68,11 +68,11 @@ func (m *model) findActiveTab() (keys.Action, bool) {
 		return "", false
 	}
 	for action, screen := range m.openTabs {
-		if screen == m.s.Top() {
+		if screen == m.s.Screens.Top() {
 			return action, true
 		}
 	}
-	_, onDiagnosis := m.s.Top().(*screens.Diagnose)
+	_, onDiagnosis := m.s.Screens.Top().(*screens.Diagnose)
 	return keys.ClusterTab, onDiagnosis
 }
 
@@ -92,17 +92,17 @@ func (m *model) listTabKeys() keys.Map {
 
 // switchTab shows a tab. Its screen is kept, so that work which it has started still reports to it.
 func (m *model) switchTab(action keys.Action) tea.Cmd {
-	if m.s.Starting() { // The run's screen comes next.
+	if m.s.Run.Starting { // The run's screen comes next.
 		return nil
 	}
 	for _, s := range shortcuts {
 		if s.Action == action {
 			opened := m.switchTab(s.tab)
-			if events, ok := m.s.Top().(interface{ OfferDeletions() }); ok { // The operator chooses what to recover.
+			if events, ok := m.s.Screens.Top().(interface{ OfferDeletions() }); ok { // The operator chooses what to recover.
 				events.OfferDeletions()
 				return opened
 			}
-			pressed := m.s.Top().Press(keys.Press{Action: action})
+			pressed := m.s.Screens.Top().Press(keys.Press{Action: action})
 			return tea.Batch(opened, pressed)
 		}
 	}
@@ -112,7 +112,7 @@ func (m *model) switchTab(action keys.Action) tea.Cmd {
 		return nil
 	}
 	if active != keys.ClusterTab {
-		m.s.Pop()
+		m.s.Screens.Pop()
 	}
 	if tabs[at].open == nil {
 		return nil
@@ -120,7 +120,7 @@ func (m *model) switchTab(action keys.Action) tea.Cmd {
 	if m.openTabs[action] == nil {
 		m.openTabs[action] = tabs[at].open(m.s)
 	}
-	return m.s.Push(m.openTabs[action])
+	return m.s.Screens.Push(m.openTabs[action])
 }
 
 // leaveViewer closes a text that is being read if the key is that of a tab, and reports whether it was.

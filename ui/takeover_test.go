@@ -24,13 +24,13 @@ func TestTakeOverNeedsTheName(t *testing.T) {
 	d.shows("Another run holds the lock", "ann on laptop", "Type the cluster name")
 	d.pass(time.Second)
 	d.press("enter")
-	if d.m.s.Running {
+	if d.m.s.Run.IsActive() {
 		t.Fatal("taken over without the name")
 	}
 	d.write(d.f.Cluster().Name)
 	d.press("enter")
 	d.pass(time.Second)
-	if !d.m.s.Running {
+	if !d.m.s.Run.IsActive() {
 		t.Error("after the name was typed nothing runs")
 	}
 	alive := *held

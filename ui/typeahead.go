@@ -24,7 +24,7 @@ type typeAhead struct {
 
 // deferKey keeps a key that means nothing until the screen's wait is over, and reports whether it took the key.
 func (m *model) deferKey(k tea.KeyPressMsg) bool {
-	top := m.s.Top()
+	top := m.s.Screens.Top()
 	if waiter, ok := top.(screens.Waiter); !ok || !waiter.IsWaiting() || k.Keystroke() == "ctrl+c" {
 		m.deferred = typeAhead{}
 		return false
@@ -45,7 +45,7 @@ func (m *model) deferKey(k tea.KeyPressMsg) bool {
 	for i, press := range m.deferred.presses {
 		names[i] = press.String()
 	}
-	m.s.Flash(msg.M("ui.deferred", "keys", widget.FormatKeys(names, m.w/2)))
+	m.s.Flash.Show(msg.M("ui.deferred", "keys", widget.FormatKeys(names, m.w/2)))
 	return true
 }
 
@@ -53,14 +53,14 @@ func (m *model) deferKey(k tea.KeyPressMsg) bool {
 // nothing is confirmed or dismissed unread.
 func (m *model) pressDeferred() tea.Cmd {
 	kept := m.deferred
-	if waiter, ok := kept.screen.(screens.Waiter); !ok || waiter.IsWaiting() && m.s.Top() == kept.screen {
+	if waiter, ok := kept.screen.(screens.Waiter); !ok || waiter.IsWaiting() && m.s.Screens.Top() == kept.screen {
 		return nil
 	}
 	m.deferred, m.frame = typeAhead{}, ""
-	m.s.Flash(msg.Msg{})
+	m.s.Flash.Show(msg.Msg{})
 	var cmds []tea.Cmd
 	for _, k := range kept.presses {
-		if _, covered := m.s.Overlays.Top(); covered || m.s.Top() != kept.screen {
+		if _, covered := m.s.Overlays.Top(); covered || m.s.Screens.Top() != kept.screen {
 			break
 		}
 		cmds = append(cmds, m.routeKey(k))

@@ -45,7 +45,7 @@ func TestRepairUnderWayIsShownFirst(t *testing.T) {
 	d.pass(time.Second)
 	d.shows("step 1/7", "Take a safety snapshot", "read-only")
 	d.hides("pause")
-	if d.m.s.Running {
+	if d.m.s.Run.IsActive() {
 		t.Error("the wizard says that it changes things")
 	}
 	d.press("esc")
@@ -60,7 +60,7 @@ func TestRepairUnderWayIsShownFirst(t *testing.T) {
 func TestRefusedPlanPromisesNothing(t *testing.T) {
 	d := drive(t, "en", "one-down", 80, 24, nil)
 	d.toDiagnose()
-	d.run(d.m.s.Push(screens.NewReview(d.m.s, engine.Plan{
+	d.run(d.m.s.Screens.Push(screens.NewReview(d.m.s, engine.Plan{
 		Title: msg.Raw("Roll back run 7"), Kept: msg.Raw("The old data is moved back."), Estimate: 15, Cluster: "nova-prod",
 		Guards: []engine.Finding{{ID: "rollback-possible", Result: engine.Block, Reason: msg.Raw("etcd1 was removed")}},
 	}, backend.PlanRequest{Procedure: nodeops.ProcedureRollback, Run: "7"})))

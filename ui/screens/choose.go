@@ -86,7 +86,7 @@ func (c *Choose) Init() tea.Cmd { return c.listSnapshots() }
 func (c *Choose) Update(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
 	case Tick:
-		if c.s.Top() == c.owner && c.planning == 0 {
+		if c.s.Screens.Top() == c.owner && c.planning == 0 {
 			return tea.Batch(c.s.Refresh(), c.checkLoss())
 		}
 	case FactsCollected:
@@ -116,7 +116,7 @@ func (c *Choose) Update(m tea.Msg) tea.Cmd {
 
 func (c *Choose) showPlan(m planned) tea.Cmd {
 	switch c.planning = 0; {
-	case c.s.Top() != c.owner: // The operator has opened something else.
+	case c.s.Screens.Top() != c.owner: // The operator has opened something else.
 	case m.err != nil:
 		c.s.Open(m.explainFailure(c.s))
 	default:
@@ -311,11 +311,11 @@ func (c *Choose) Press(p keys.Press) tea.Cmd {
 func (c *Choose) back() tea.Cmd {
 	pending := c.planning != 0 || c.enterWhenListed
 	if c.pane == 0 && (!pending || c.owner == Screen(c)) {
-		c.s.Pop()
+		c.s.Screens.Pop()
 	}
 	if c.planning != 0 { // A replay can take minutes, and the next plan would wait for it.
 		c.cancel()
-		c.s.Flash(msg.M("ui.snapshots.cancelled"))
+		c.s.Flash.Show(msg.M("ui.snapshots.cancelled"))
 	}
 	c.pane, c.planning, c.enterWhenListed = 0, 0, false
 	return nil
@@ -380,7 +380,7 @@ func (c *Choose) enter(a fix) (cmd tea.Cmd) {
 	req := c.buildRequest(a)
 	if choosesNodes(a.Procedure) && len(req.Nodes) == 0 {
 		c.on, c.pane = a.id(), 1
-		c.s.Flash(msg.M("ui.choose.nonode"))
+		c.s.Flash.Show(msg.M("ui.choose.nonode"))
 		return nil
 	}
 	if c.progress = nil; a.Recovery != "" {

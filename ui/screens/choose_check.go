@@ -50,7 +50,7 @@ func (c *Choose) buildRequest(a fix) backend.PlanRequest {
 // checkLoss starts the recovery that the list offers, once for each situation, and ends that of an earlier one.
 func (c *Choose) checkLoss() (cmd tea.Cmd) {
 	s, list := c.s, c.options()
-	if s.Back.CheckLoss == nil || s.Top() != c.owner || c.planning != 0 || c.pane != 0 || s.CollectErr != nil {
+	if s.Back.CheckLoss == nil || s.Screens.Top() != c.owner || c.planning != 0 || c.pane != 0 || s.CollectErr != nil {
 		return nil
 	}
 	var req backend.PlanRequest

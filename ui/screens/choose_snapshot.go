@@ -31,7 +31,7 @@ type PickFile struct {
 func (s *Wizard) PickFile() tea.Cmd { return s.pickFile(false) }
 
 func (s *Wizard) pickFile(rebuild bool) tea.Cmd {
-	m := PickFile{From: s.Top(), Rebuild: rebuild}
+	m := PickFile{From: s.Screens.Top(), Rebuild: rebuild}
 	return func() tea.Msg { return m }
 }
 
@@ -60,9 +60,9 @@ func (c *Choose) seekSnapshot(a fix) tea.Cmd {
 	case len(c.snapshots) == 0 && c.s.offersFiles():
 		return c.s.PickFile()
 	case c.snapErr != nil:
-		c.s.Flash(errText(c.snapErr))
+		c.s.Flash.Show(errText(c.snapErr))
 	default:
-		c.s.Flash(msg.M("ui.choose.nosnapshot"))
+		c.s.Flash.Show(msg.M("ui.choose.nosnapshot"))
 	}
 	return nil
 }

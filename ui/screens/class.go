@@ -99,9 +99,9 @@ func (c *Class) Update(m tea.Msg) tea.Cmd {
 		c.looking, c.rows = false, m
 	case classDid:
 		c.busy[m.i] = msg.Msg{}
-		c.s.Flash(m.said)
+		c.s.Flash.Show(m.said)
 		if m.err != nil {
-			c.s.Flash(msg.M("host.failed", "who", c.info.Trainees[m.i].Name, "why", why(m.err)))
+			c.s.Flash.Show(msg.M("host.failed", "who", c.info.Trainees[m.i].Name, "why", why(m.err)))
 		}
 		return c.look()
 	}

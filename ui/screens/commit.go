@@ -66,7 +66,7 @@ func (c *Commit) Update(m tea.Msg) tea.Cmd {
 	if clicked, ok := m.(zone.Target); ok && clicked.Kind == zone.Row {
 		c.at = clicked.Index
 	}
-	if _, tick := m.(Tick); tick && c.s.Top() == Screen(c) && c.asks != compares { // The members stay above the question.
+	if _, tick := m.(Tick); tick && c.s.Screens.Top() == Screen(c) && c.asks != compares { // The members stay above the question.
 		return c.s.Refresh()
 	}
 	return nil
@@ -107,7 +107,7 @@ func (c *Commit) Press(p keys.Press) tea.Cmd {
 	if c.asks == compares {
 		switch p.Action {
 		case keys.Enter:
-			c.s.Pop()
+			c.s.Screens.Pop()
 			return c.s.Collect()
 		case keys.Evidence:
 			c.s.Open(NewChoose(c.s).causes())
@@ -123,13 +123,13 @@ func (c *Commit) Press(p keys.Press) tea.Cmd {
 	case keys.Pick:
 		c.at = min(len(ids), p.Digit) - 1
 	case keys.Hint:
-		return c.s.hint(c.s.Open)
+		return c.s.drill.hint(c.s.Open)
 	case keys.Back:
 		if c.asks == asksProcedure {
 			c.asks, c.at = asksCause, 0
 			return nil
 		}
-		c.s.Pop()
+		c.s.Screens.Pop()
 	case keys.Enter:
 		return c.choose(ids[c.at])
 	}
@@ -147,7 +147,7 @@ func (c *Commit) choose(id string) tea.Cmd {
 	d.Attempt.Cause, d.Attempt.Procedure, d.Attempt.DecidedMS = c.cause, id, d.sinceBegin(c.s.Now())
 	c.s.Verdict, c.s.Assessed = d.verdict, d.assessed // from here on the program says what it knows
 	c.s.setUnfinished(d.left)
-	return c.s.keep()
+	return c.s.drill.keep()
 }
 
 // Lines implements Screen. The members and the log stay above the question where there is space.
@@ -172,8 +172,9 @@ func (c *Commit) Lines(w, h int) []string {
 	}
 	var above []string
 	evidence := len(s.Info.Nodes) + 5 // the table, and a panel with the service's state
-	if rest := max(evidence, h-len(panel.Lines)-2); h-rest >= 6 && len(s.stack) > 1 {
-		if d, ok := s.stack[len(s.stack)-2].(*Diagnose); ok {
+	stack := s.Screens.List()
+	if rest := max(evidence, h-len(panel.Lines)-2); h-rest >= 6 && len(stack) > 1 {
+		if d, ok := stack[len(stack)-2].(*Diagnose); ok {
 			above = d.renderUndiagnosed(w, rest)
 		}
 	}

@@ -141,7 +141,7 @@ func (c *Connect) Update(m tea.Msg) tea.Cmd {
 // all the time, and one may resume an unfinished run at any moment.
 func (c *Connect) stale() bool {
 	isLocal := len(c.s.Unfinished) > 0 && len(c.s.Unfinished[0].Nodes) == 0 // A failed SSH command would hide any other.
-	mayBeResumed := isLocal && c.s.Run == nil && !c.s.Starting() && c.s.FactsAt.After(c.askedAt)
+	mayBeResumed := isLocal && !c.s.Run.IsActive() && !c.s.Run.Starting && c.s.FactsAt.After(c.askedAt)
 	return (c.s.underway() || mayBeResumed) && c.asked && c.finding != finds && c.s.Now().Sub(c.askedAt) >= statusEvery
 }
 
@@ -166,7 +166,7 @@ func (c *Connect) unfinished(m unfinishedRuns) tea.Cmd {
 		c.s.drill.left, c.s.Unfinished = m.runs, nil
 	}
 	if m.err != nil {
-		c.s.Flash(msg.M("ui.connect.unfinished-failed", "error", m.err.Error()))
+		c.s.Flash.Show(msg.M("ui.connect.unfinished-failed", "error", m.err.Error()))
 	}
 	if c.settled() && !c.gone && !c.askedAll { // the logins were faster than this answer
 		return c.askNodes()
@@ -222,7 +222,7 @@ func (c *Connect) advance() tea.Cmd {
 // refreshState keeps the diagnosis current while an unfinished run waits for a decision: that run may have left etcd down.
 func (c *Connect) refreshState() tea.Cmd {
 	ready, _, open := c.count()
-	if c.s.Top() != Screen(c) || len(c.s.Unfinished) == 0 || c.finding == finds || ready == 0 || open > 0 || c.actions.isBusy() {
+	if c.s.Screens.Top() != Screen(c) || len(c.s.Unfinished) == 0 || c.finding == finds || ready == 0 || open > 0 || c.actions.isBusy() {
 		return nil
 	}
 	return c.s.Refresh()
@@ -230,7 +230,7 @@ func (c *Connect) refreshState() tea.Cmd {
 
 func (c *Connect) diagnose() tea.Cmd {
 	c.gone = true
-	return c.s.Push(NewDiagnose(c.s))
+	return c.s.Screens.Push(NewDiagnose(c.s))
 }
 
 // Keys implements Screen.
@@ -251,7 +251,7 @@ func (c *Connect) Keys() keys.Map {
 		m = append(m, keys.Binding{Action: keys.Again, Help: "ui.key.lookagain", Foot: true},
 			keys.Binding{Action: keys.Evidence, Help: "ui.key.details", Foot: true})
 	}
-	if c.s.Listed && !c.s.Running {
+	if c.s.Listed && !c.s.Run.IsActive() {
 		m = append(m, keys.Binding{Action: keys.Back, Help: "clusters.key.list", Foot: true})
 	}
 	return append(m, keys.Binding{Action: keys.NextPane, Help: "ui.key.node", Foot: failed > 0},

@@ -26,7 +26,7 @@ func (c *Connect) replaceKeys() tea.Cmd {
 // reconnectChanged connects again to the nodes whose keys were asked about.
 func (c *Connect) reconnectChanged(err error) (cmd tea.Cmd) {
 	if c.replacing = false; err != nil {
-		c.s.Flash(errText(err))
+		c.s.Flash.Show(errText(err))
 	}
 	for _, l := range c.links {
 		if hasChangedKey(l) {

@@ -79,7 +79,7 @@ func (c *Connect) find() tea.Cmd {
 // found asks what to do with what was found, if there is anything.
 func (c *Connect) found(m othersFound) tea.Cmd {
 	if m.err != nil {
-		c.s.Flash(msg.M("others.failed", "error", m.err.Error()))
+		c.s.Flash.Show(msg.M("others.failed", "error", m.err.Error()))
 	}
 	if c.others = m.others; m.err != nil || c.others.Nothing() {
 		return c.goOn()

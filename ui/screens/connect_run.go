@@ -49,7 +49,7 @@ func (a *runActions) askToResume(run engine.RunInfo) {
 }
 
 func (a *runActions) resume(id string) tea.Cmd {
-	a.resuming, a.s.starting = id, true
+	a.resuming, a.s.Run.Starting = id, true
 	return a.s.Do(func(ctx context.Context) tea.Msg {
 		run, plan, err := a.s.Back.ResumeRun(ctx, id)
 		return runResumed{a, Started{Run: run, Plan: plan, Err: err}}
@@ -126,16 +126,16 @@ func (a *runActions) show(screen Screen) (cmd tea.Cmd, opened bool) {
 	switch {
 	case a.owner.Step() == StepConnect:
 		return a.showAboveDiagnosis(screen), true
-	case a.s.Top() == a.owner:
-		return a.s.Push(screen), true
+	case a.s.Screens.Top() == a.owner:
+		return a.s.Screens.Push(screen), true
 	}
 	return nil, false
 }
 
 // showAboveDiagnosis opens a screen above a new diagnosis, which is where the end of a run leads back to.
 func (a *runActions) showAboveDiagnosis(screen Screen) tea.Cmd {
-	a.s.BackTo(StepConnect)
-	return tea.Batch(a.s.Push(NewDiagnose(a.s)), a.s.Push(screen))
+	a.s.Screens.BackTo(StepConnect)
+	return tea.Batch(a.s.Screens.Push(NewDiagnose(a.s)), a.s.Screens.Push(screen))
 }
 
 // rollbackPlanned is the plan to take a run back, or why there is none.

@@ -171,7 +171,7 @@ func (d *Diagnose) Press(p keys.Press) tea.Cmd {
 	case p.Action == keys.Enter && d.selectsMember():
 		p.Action = keys.Evidence
 	case p.Action == keys.Enter && d.withholdsFixes():
-		d.s.flashWhile(msg.M("ui.diagnose.not-yet"), d.withholdsFixes)
+		d.s.Flash.showWhile(msg.M("ui.diagnose.not-yet"), d.withholdsFixes)
 		return nil
 	case d.offersFixes():
 		if cmd, handled := d.pressOnFixes(p); handled {
@@ -182,10 +182,10 @@ func (d *Diagnose) Press(p keys.Press) tea.Cmd {
 	case keys.Again:
 		return d.s.LookAgain()
 	case keys.Back:
-		d.s.Pop()
+		d.s.Screens.Pop()
 	case keys.Enter, keys.Fix:
 		if d.s.drill.isBlind() {
-			return d.s.Push(NewCommit(d.s))
+			return d.s.Screens.Push(NewCommit(d.s))
 		}
 		return d.onward()
 	}
@@ -234,7 +234,7 @@ func (d *Diagnose) open(action keys.Action) tea.Cmd {
 	case keys.More:
 		d.openAttention()
 	case keys.Hint:
-		return d.s.hint(d.s.Open)
+		return d.s.drill.hint(d.s.Open)
 	case keys.Log, keys.Shell, keys.Tables:
 		d.s.drill.recordLook(d.s.Now())
 		return d.s.lookAt(action, d.findSelected().node)
@@ -288,7 +288,7 @@ func (d *Diagnose) Coach() msg.Msg {
 // about opens the runbook; a trainee gets the story of his drill instead.
 func (d *Diagnose) about() {
 	if d.s.drill.isBlind() {
-		d.s.brief()
+		d.s.drill.brief()
 		return
 	}
 	p := d.s.Verdict.Recommended.Procedure
@@ -300,16 +300,16 @@ func (d *Diagnose) about() {
 // onward leads to what can be done.
 func (d *Diagnose) onward() tea.Cmd {
 	if d.s.Manual != nil {
-		return d.s.Push(d.s.Manual)
+		return d.s.Screens.Push(d.s.Manual)
 	}
 	if _, half := d.s.halfDone(); half {
 		d.s.Open(d.goOn())
 		return nil
 	}
 	if d.s.drill.isMended(d.s.Verdict) {
-		return d.s.Push(NewGrade(d.s))
+		return d.s.Screens.Push(NewGrade(d.s))
 	}
-	return d.s.Push(NewChoose(d.s))
+	return d.s.Screens.Push(NewChoose(d.s))
 }
 
 // longLook is how long a look at the cluster may take before the screen says why it does.
@@ -345,7 +345,7 @@ func (d *Diagnose) tone() theme.Token {
 // operator wants one.
 func (d *Diagnose) goOn() overlay.Overlay {
 	s := d.s
-	connect := s.stack[0].(*Connect)
+	connect := s.Screens.List()[0].(*Connect)
 	offered := s.Unfinished[0].ID
 	var items []overlay.Item
 	for _, choice := range connect.choices() {
@@ -353,11 +353,11 @@ func (d *Diagnose) goOn() overlay.Overlay {
 			if len(s.Unfinished) == 0 || s.Unfinished[0].ID != offered { // Another process has ended it meanwhile.
 				return nil
 			}
-			s.BackTo(StepConnect)
+			s.Screens.BackTo(StepConnect)
 			return connect.take(choice)
 		}}
 		if choice == "diagnose" {
-			item = overlay.Item{Label: msg.M("ui.diagnose.other"), Do: func() tea.Cmd { return s.Push(NewChoose(s)) }}
+			item = overlay.Item{Label: msg.M("ui.diagnose.other"), Do: func() tea.Cmd { return s.Screens.Push(NewChoose(s)) }}
 		}
 		items = append(items, item)
 	}

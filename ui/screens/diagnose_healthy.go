@@ -33,10 +33,10 @@ func (d *Diagnose) dashboardKeys() keys.Map {
 
 // buildDashboard returns the dashboard with the newest polls.
 func (d *Diagnose) buildDashboard() dashboard.View {
-	s, p, status, selected := d.s, d.s.polls(), d.s.EvaluateStatus(), d.findSelected()
+	s, p, status, selected := d.s, d.s.Polls(), d.s.EvaluateStatus(), d.findSelected()
 	v := dashboard.View{
 		Renderer: dashboard.Renderer{Painter: s.paint(), Now: s.readClusterClock()},
-		Facts:    status.Facts, Verdict: s.Verdict, Monitor: &p.Monitor, Events: s.listEvents(),
+		Facts:    status.Facts, Verdict: s.Verdict, Monitor: &p.Monitor, Events: s.Polls().listEvents(),
 		Selected: max(0, slices.IndexFunc(status.Facts.Nodes, func(n nodeops.NodeFacts) bool { return n.Node == selected.node })),
 		Usage:    p.usage, UsageAt: p.usageAt, HasTabs: s.Back.Monitor != nil && s.Info.Drill == "", Measuring: p.inFlight[pollKey{kind: pollUsage}],
 		Warnings: slices.Concat(s.Verdict.StarVault.Warnings(), []msg.Msg{s.Verdict.Second, s.Verdict.Uninspected.Note}, s.Verdict.Threats),

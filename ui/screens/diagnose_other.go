@@ -13,7 +13,7 @@ import (
 
 // otherKeys leads to a further etcd of the same machines, where there is one.
 func (d *Diagnose) otherKeys() keys.Map {
-	if len(d.s.Facts.OtherEtcd()) == 0 || d.s.Running {
+	if len(d.s.Facts.OtherEtcd()) == 0 || d.s.Run.IsActive() {
 		return nil
 	}
 	return keys.Map{{Action: keys.Other, Help: "ui.key.other", Foot: true}}

@@ -28,6 +28,7 @@ import (
 // that every screen calls allow.
 type drilling struct {
 	backend.Drill
+	s        *Wizard
 	trainer  backend.Trainer
 	verdict  etcdops.Verdict // the program's own
 	assessed []workflows.Assessed
@@ -38,9 +39,9 @@ type drilling struct {
 
 // Train makes the session one of a drill.
 func (s *Wizard) Train(t backend.Trainer) {
-	s.drill = &drilling{Drill: t.Drill(), trainer: t}
+	s.drill = &drilling{Drill: t.Drill(), s: s, trainer: t}
 	if a := s.drill.Attempt; s.drill.isBlind() && a.SeenMS == 0 && a.Hints == 0 { // who comes back has read it
-		s.brief()
+		s.drill.brief()
 	}
 }
 
@@ -61,13 +62,12 @@ func (d *drilling) describeGoal(p *text.Printer) msg.Msg {
 }
 
 // keep notes the progress of the drill, if there is one without a result.
-func (s *Wizard) keep() tea.Cmd {
-	d := s.drill
+func (d *drilling) keep() tea.Cmd {
 	if d == nil || d.graded {
 		return nil
 	}
 	a := d.Attempt
-	return s.Do(func(ctx context.Context) tea.Msg {
+	return d.s.Do(func(ctx context.Context) tea.Msg {
 		if err := d.trainer.Keep(ctx, a); err != nil {
 			return notKept{err}
 		}
@@ -119,18 +119,17 @@ func (d *drilling) blindfold(m FactsCollected) FactsCollected {
 }
 
 // hint says a little more each time, by how the cluster is now. open shows it.
-func (s *Wizard) hint(open func(overlay.Overlay)) tea.Cmd {
-	d := s.drill
+func (d *drilling) hint(open func(overlay.Overlay)) tea.Cmd {
 	d.Attempt.Hints = min(d.Attempt.Hints+1, drills.MostHints)
-	s.drill.recordLook(s.Now())
-	open(overlay.NewViewer(s.Kit, msg.M("drill.hint.title", "n", d.Attempt.Hints, "of", drills.MostHints), func(w int) []string {
+	d.recordLook(d.s.Now())
+	open(overlay.NewViewer(d.s.Kit, msg.M("drill.hint.title", "n", d.Attempt.Hints, "of", drills.MostHints), func(w int) []string {
 		var out []string
 		for degree := 1; degree <= d.Attempt.Hints; degree++ {
-			out = append(append(out, s.paint().Paragraph(theme.Plain, d.hints(degree), w, 6)...), "")
+			out = append(append(out, d.s.paint().Paragraph(theme.Plain, d.hints(degree), w, 6)...), "")
 		}
 		return out
 	}))
-	return s.keep()
+	return d.keep()
 }
 
 // hints are where to look, what can be seen there, and what it is.
@@ -192,10 +191,10 @@ func (d *drilling) isMended(v etcdops.Verdict) bool {
 }
 
 // brief shows the story before anything else.
-func (s *Wizard) brief() {
-	t := func() string { return s.drill.In(s.P.Lang()).Story }
-	s.drill.story = overlay.NewMenu(s.Kit, msg.M("drill.story.title"), s.drill.describeGoal(s.P), []overlay.Item{{Label: msg.M("drill.story.begin")}}).Show(func(w int) []string {
+func (d *drilling) brief() {
+	t := func() string { return d.In(d.s.P.Lang()).Story }
+	d.story = overlay.NewMenu(d.s.Kit, msg.M("drill.story.title"), d.describeGoal(d.s.P), []overlay.Item{{Label: msg.M("drill.story.begin")}}).Show(func(w int) []string {
 		return slices.Concat([]string{""}, widget.Story(t(), w), []string{""})
 	})
-	s.Open(s.drill.story)
+	d.s.Open(d.story)
 }

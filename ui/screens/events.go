@@ -51,15 +51,15 @@ func (t *eventsTab) Init() tea.Cmd {
 // OfferDeletions says what to do on the list, when the key for undelete on another tab has opened it.
 func (t *eventsTab) OfferDeletions() {
 	if t.selected.IsDeletion() {
-		t.s.Flash(msg.M("ui.events.choose-deletion", "key", keys.Label(keys.Undelete)))
+		t.s.Flash.Show(msg.M("ui.events.choose-deletion", "key", keys.Label(keys.Undelete)))
 	} else {
-		t.s.Flash(msg.M("ui.events.no-deletion"))
+		t.s.Flash.Show(msg.M("ui.events.no-deletion"))
 	}
 }
 
 // listShown returns the rows, and the position of the cursor among them.
 func (t *eventsTab) listShown() ([]monitor.Event, int) {
-	events := t.SelectRows(t.s.listEvents())
+	events := t.SelectRows(t.s.Polls().listEvents())
 	return events, max(0, slices.IndexFunc(events, func(e monitor.Event) bool {
 		return e.At.Equal(t.selected.At) && e.Deleted == t.selected.Deleted && t.s.P.S(e.Text) == t.s.P.S(t.selected.Text)
 	}))
@@ -75,7 +75,7 @@ func (t *eventsTab) selectRow(at int) {
 func (t *eventsTab) Update(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
 	case Tick:
-		if t.s.Top() == Screen(t) {
+		if t.s.Screens.Top() == Screen(t) {
 			_, at := t.listShown()
 			t.selectRow(at)
 			return t.s.Refresh()
@@ -112,7 +112,7 @@ func (t *eventsTab) Press(p keys.Press) tea.Cmd {
 	switch t.selectRow(at); {
 	case t.HandleAction(p.Action):
 	case p.Action == keys.Back:
-		t.s.Pop()
+		t.s.Screens.Pop()
 	case p.Action == keys.Enter, p.Action == keys.Evidence:
 		t.openEvent(t.selected)
 	}
@@ -122,7 +122,7 @@ func (t *eventsTab) Press(p keys.Press) tea.Cmd {
 // startUndelete runs the command for one deletion. If its namespace has had more, it first offers to recover them all.
 func (t *eventsTab) startUndelete(e monitor.Event, command string) tea.Cmd {
 	namespace := e.Deleted.Namespace
-	hasMore := namespace != "" && slices.ContainsFunc(t.s.listEvents(), func(other monitor.Event) bool {
+	hasMore := namespace != "" && slices.ContainsFunc(t.s.Polls().listEvents(), func(other monitor.Event) bool {
 		return other.Deleted.Namespace == namespace && other.Deleted != e.Deleted
 	})
 	whole := e
@@ -175,7 +175,7 @@ func (t *eventsTab) Lines(w, h int) []string {
 	if len(rows) == 0 {
 		rows = []string{p.P.T("ui.dash.events.none")}
 	}
-	token, watch := t.s.describeWatch()
+	token, watch := t.s.Deletions.describe(t.s.Facts.Platform().Traits().Registry)
 	scope := p.Wrap(token, watch, inner)
 	t.page = h - len(scope) - 3
 	panel := widget.Panel{Title: p.P.T("ui.dash.events") + t.FormatQuery(p.Kit), Lines: widget.JoinBlocks(p.Window(rows, cursor, t.page), scope), Focused: true}

@@ -122,7 +122,7 @@ func (e *Execute) Place() msg.Msg { return msg.Msg{} }
 
 // Init implements Screen.
 func (e *Execute) Init() tea.Cmd {
-	e.s.Running, e.s.Stopping, e.s.Run = true, false, e.run
+	e.s.Run.begin(e.run)
 	return tea.Batch(e.pull(), e.status())
 }
 
@@ -168,7 +168,7 @@ func (e *Execute) Update(m tea.Msg) tea.Cmd {
 			return e.take(m)
 		}
 	case Tick:
-		if e.s.Top() == Screen(e) && (e.liveSteps != e.endedSteps || e.s.Now().Sub(e.liveAt) >= statusEvery) {
+		if e.s.Screens.Top() == Screen(e) && (e.liveSteps != e.endedSteps || e.s.Now().Sub(e.liveAt) >= statusEvery) {
 			return e.status()
 		}
 	case statusSeen:
@@ -200,7 +200,7 @@ func (e *Execute) recordStatus(m statusSeen) tea.Cmd {
 		e.reach(m.facts)
 		e.applySteps(m.steps)
 	}
-	if e.liveSteps != e.endedSteps && e.s.Top() == Screen(e) {
+	if e.liveSteps != e.endedSteps && e.s.Screens.Top() == Screen(e) {
 		return e.status()
 	}
 	return nil
@@ -229,11 +229,11 @@ func (e *Execute) take(m fed) tea.Cmd {
 		case engine.StepDone, engine.StepSkipped, engine.StepFailed:
 			e.recordStepEnd(ev)
 		case engine.Warning:
-			e.s.Flash(ev.Text)
+			e.s.Flash.Show(ev.Text)
 		default:
 		}
 	}
-	e.s.Paused = e.progress.paused
+	e.s.Run.Paused = e.progress.paused
 	e.progress.events = append(e.progress.events, m.events...)
 	e.cursor = m.cursor
 	if fresh {
@@ -268,9 +268,8 @@ func (e *Execute) turnTo(node string) {
 func (e *Execute) end(r engine.Result) tea.Cmd {
 	e.progress.ended, e.progress.result = true, r
 	e.endedSteps++
-	e.s.Running, e.s.Paused, e.s.Stopping, e.s.Run = false, false, false, nil
-	e.s.closeRunSheets()
-	e.s.Flash(msg.Msg{}) // it told of a run that goes on
+	e.s.Run.end(&e.s.Overlays)
+	e.s.Flash.Show(msg.Msg{}) // it told of a run that goes on
 	e.s.Forget()
 	if r.Outcome == engine.OutcomeDone {
 		e.s.repair.recordCompletion(e.run.ID(), e.progress.plan, e.s.Now())
@@ -302,14 +301,14 @@ func (e *Execute) showReport(m reported) tea.Cmd {
 		e.s.tasks.record(nodeops.Procedure(e.progress.plan.Procedure), len(m.report.Todo))
 	}
 	e.s.drill.recordReport(e.s.Now(), m.report)
-	kept := e.s.keep()         // A resumed drill would find a healthy cluster, and no repair to score.
+	kept := e.s.drill.keep()   // A resumed drill would find a healthy cluster, and no repair to score.
 	if !e.progress.stopped() { // The result stays on this screen, above the panes.
 		if e.summary = &m.report; e.wantsReport {
 			return tea.Batch(kept, e.status(), e.enter())
 		}
 		return tea.Batch(kept, e.status())
 	}
-	return tea.Batch(kept, e.s.Push(NewReport(e.s, m.report, e.run.ID())))
+	return tea.Batch(kept, e.s.Screens.Push(NewReport(e.s, m.report, e.run.ID())))
 }
 
 // resume goes on with the run that stopped.
@@ -317,7 +316,7 @@ func (e *Execute) resume() tea.Cmd {
 	if e.resuming {
 		return nil
 	}
-	e.resuming, e.s.starting = true, true
+	e.resuming, e.s.Run.Starting = true, true
 	id := e.run.ID()
 	return e.s.Do(func(ctx context.Context) tea.Msg {
 		r, plan, err := e.s.Back.ResumeRun(ctx, id)
@@ -331,8 +330,8 @@ func (e *Execute) goOn(m Started) tea.Cmd {
 		e.s.Open(refusal(e.s, msg.M("ui.connect.resume-failed"), m.Err))
 		return nil
 	}
-	e.s.BackTo(StepDiagnose)
-	return e.s.Push(NewExecute(e.s, m.Plan, m.Run))
+	e.s.Screens.BackTo(StepDiagnose)
+	return e.s.Screens.Push(NewExecute(e.s, m.Plan, m.Run))
 }
 
 // pausing reports that a pause was asked for and has not begun.
@@ -368,6 +367,6 @@ func (e *Execute) reviewRollback(m rollbackPlanned) tea.Cmd {
 		e.s.Open(refusal(e.s, msg.M("rollback.no-plan"), m.plan.err))
 		return nil
 	}
-	e.s.BackTo(StepDiagnose)
-	return e.s.Push(NewReview(e.s, m.plan.plan, m.plan.req))
+	e.s.Screens.BackTo(StepDiagnose)
+	return e.s.Screens.Push(NewReview(e.s, m.plan.plan, m.plan.req))
 }

@@ -116,7 +116,7 @@ func (e *Execute) hit(newer bool) {
 	}
 	pane := e.focusedPane()
 	if pane.Query() != "" && !pane.NextHit(direction) {
-		e.s.Flash(msg.M("ui.execute.nohit", "query", pane.Query()))
+		e.s.Flash.Show(msg.M("ui.execute.nohit", "query", pane.Query()))
 	}
 }
 
@@ -125,9 +125,9 @@ func (e *Execute) pressMore(a keys.Action) tea.Cmd {
 	case keys.Pause:
 		e.pause()
 	case keys.Stop:
-		e.s.OpenForRun(e.askStop())
+		e.s.Open(e.s.Run.Attach(e.askStop()))
 	case keys.Abort:
-		e.s.OpenForRun(e.askAbort())
+		e.s.Open(e.s.Run.Attach(e.askAbort()))
 	case keys.RawLog:
 		e.raw = !e.raw
 	case keys.Search:
@@ -161,9 +161,9 @@ func (e *Execute) back() tea.Cmd {
 	case e.focusedPane().Query() != "":
 		e.focusedPane().Search("")
 	case e.progress.paused:
-		e.s.Flash(msg.M("ui.execute.stays-paused"))
+		e.s.Flash.Show(msg.M("ui.execute.stays-paused"))
 	case !e.progress.ended:
-		e.s.Flash(msg.M("ui.execute.stays"))
+		e.s.Flash.Show(msg.M("ui.execute.stays"))
 	default:
 		return e.lookAgain()
 	}
@@ -173,10 +173,10 @@ func (e *Execute) back() tea.Cmd {
 // lookAgain goes back to the diagnosis with a fresh look.
 func (e *Execute) lookAgain() tea.Cmd {
 	if e.reporting { // The result would reach no screen.
-		e.s.Flash(e.describeReporting())
+		e.s.Flash.Show(e.describeReporting())
 		return nil
 	}
-	e.s.BackTo(StepDiagnose)
+	e.s.Screens.BackTo(StepDiagnose)
 	return e.s.LookAgain()
 }
 
@@ -185,7 +185,7 @@ func (e *Execute) enter() tea.Cmd {
 		return nil
 	}
 	if e.summary != nil {
-		return e.s.Push(NewReport(e.s, *e.summary, e.run.ID()))
+		return e.s.Screens.Push(NewReport(e.s, *e.summary, e.run.ID()))
 	}
 	if e.progress.result.Outcome == engine.OutcomeDone {
 		e.wantsReport = true
@@ -210,11 +210,11 @@ func (e *Execute) askStop() overlay.Overlay {
 	if e.progress.paused {
 		stay = msg.M("ui.stop.no-paused")
 	}
-	goOn := e.s.Hold()
+	goOn := e.s.Run.Hold()
 	return overlay.NewMenu(e.s.Kit, msg.M("ui.stop.title"), msg.M("ui.stop.text"), []overlay.Item{
 		{Label: stay, Do: goOn},
 		{Label: msg.M("ui.stop.yes"), Note: msg.M("ui.stop.note"), Do: func() tea.Cmd {
-			e.s.StopRun()
+			e.s.Run.Stop()
 			return nil
 		}},
 	}).Else(goOn).Lead(e.renderState)
@@ -222,23 +222,23 @@ func (e *Execute) askStop() overlay.Overlay {
 
 // askAbort asks twice: an abort leaves outcomes unknown.
 func (e *Execute) askAbort() overlay.Overlay {
-	goOn := e.s.Hold()
+	goOn := e.s.Run.Hold()
 	again := overlay.NewMenu(e.s.Kit, msg.M("ui.abort.title2"), msg.M("ui.abort.text2"), []overlay.Item{
 		{Label: msg.M("ui.abort.no"), Do: goOn},
 		{Label: msg.M("ui.abort.yes2"), Do: func() tea.Cmd {
 			e.run.Abort()
-			e.s.Flash(msg.M("ui.abort.aborting"))
+			e.s.Flash.Show(msg.M("ui.abort.aborting"))
 			return nil
 		}},
 	}).Else(goOn).Lead(e.renderState)
 	return overlay.NewMenu(e.s.Kit, msg.M("ui.abort.title"), msg.M("ui.abort.text"), []overlay.Item{
 		{Label: msg.M("ui.abort.no"), Do: goOn},
 		{Label: msg.M("ui.abort.stop"), Note: msg.M("ui.stop.note"), Do: func() tea.Cmd {
-			e.s.StopRun()
+			e.s.Run.Stop()
 			return nil
 		}},
 		{Label: msg.M("ui.abort.yes"), Note: msg.M("ui.abort.note"), Do: func() tea.Cmd {
-			e.s.OpenForRun(again)
+			e.s.Open(e.s.Run.Attach(again))
 			return nil
 		}},
 	}).Else(goOn).Lead(e.renderState)
@@ -272,7 +272,7 @@ func (e *Execute) searchPane(query string) {
 		e.raw = true
 		return
 	}
-	e.s.Flash(msg.M("ui.execute.nohit", "query", query))
+	e.s.Flash.Show(msg.M("ui.execute.nohit", "query", query))
 }
 
 // Paste implements Typist.
@@ -291,7 +291,7 @@ type choice struct {
 // choices are what can be done now, the safest first.
 func (e *Execute) choices() []choice {
 	later := func() tea.Cmd {
-		e.s.Flash(msg.M("ui.stopped.later-note", "run", e.run.ID()))
+		e.s.Flash.Show(msg.M("ui.stopped.later-note", "run", e.run.ID()))
 		return nil
 	}
 	list := []choice{{msg.M("ui.stopped.look"), msg.M("ui.stopped.look-note"), e.lookAgain}}

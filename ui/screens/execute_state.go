@@ -16,7 +16,7 @@ const stepRestoredAside planning.StepKind = "restored-aside"
 
 // RenderRunState returns what stopping the run on the screen would leave.
 func (s *Wizard) RenderRunState(w int) []string {
-	if e, ok := s.Top().(*Execute); ok {
+	if e, ok := s.Screens.Top().(*Execute); ok {
 		return e.renderState(w)
 	}
 	return nil

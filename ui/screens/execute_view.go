@@ -97,7 +97,7 @@ func (e *Execute) head(w int) []string {
 	out = append(out, s.paint().Paragraph(theme.Strong, e.doing(), w, 3)...)
 	out = append(out, s.paint().Paragraph(theme.Plain, e.lacking(), w, 1)...)
 	out = append(out, s.paint().Paragraph(theme.Dim, e.away(), w, 1)...)
-	if e.s.Stopping {
+	if e.s.Run.Stopping {
 		return append(out, s.paint().Paragraph(theme.Warn, e.progress.stopping(), w, 2)...)
 	}
 	if e.pausing() {

@@ -47,7 +47,7 @@ func (g *Grade) Coach() msg.Msg {
 	if !g.done {
 		return msg.M("drill.grade.wait")
 	}
-	if g.s.Seated() {
+	if g.s.Seat != nil {
 		return msg.M("host.grade.coach")
 	}
 	return msg.M("drill.grade.coach")
@@ -80,7 +80,7 @@ func (g *Grade) Keys() keys.Map {
 // Press implements Screen.
 func (g *Grade) Press(p keys.Press) tea.Cmd {
 	if p.Action == keys.Back {
-		g.s.Pop()
+		g.s.Screens.Pop()
 	} else if p.Action == keys.More {
 		g.s.Open(overlay.NewViewer(g.s.Kit, msg.M("ui.drills.debrief"), g.renderDebrief))
 	}

@@ -88,11 +88,11 @@ func (h *historyTab) Update(m tea.Msg) tea.Cmd {
 			h.selectedID = h.listShown()[m.Index].ID
 		}
 	case runResumed, watching:
-		if !opened && h.s.Top() == Screen(h) { // A refusal shows that the list is out of date.
+		if !opened && h.s.Screens.Top() == Screen(h) { // A refusal shows that the list is out of date.
 			return tea.Batch(cmd, h.load(true))
 		}
 	case Tick:
-		if h.s.Top() == Screen(h) && !h.actions.isBusy() {
+		if h.s.Screens.Top() == Screen(h) && !h.actions.isBusy() {
 			return tea.Batch(h.s.Refresh(), h.refresh())
 		}
 	}
@@ -139,10 +139,10 @@ func (h *historyTab) Keys() keys.Map {
 func (h *historyTab) Press(p keys.Press) tea.Cmd {
 	switch {
 	case h.actions.resuming != "":
-		h.s.Flash(msg.M("ui.history.resuming"))
+		h.s.Flash.Show(msg.M("ui.history.resuming"))
 	case h.HandleAction(p.Action):
 	case p.Action == keys.Back:
-		h.s.Pop()
+		h.s.Screens.Pop()
 	case p.Action == keys.Again && !h.loading:
 		return h.load(true)
 	case len(h.listShown()) > 0:
@@ -172,7 +172,7 @@ func (h *historyTab) pressOnList(key keys.Action) tea.Cmd {
 func (h *historyTab) perform(action runhistory.Action, run runhistory.Run) tea.Cmd {
 	switch action {
 	case runhistory.ShowReport:
-		return h.s.Push(newStoredReport(h.s, *run.Report))
+		return h.s.Screens.Push(newStoredReport(h.s, *run.Report))
 	case runhistory.Watch:
 		return h.actions.watch(run.RunInfo)
 	case runhistory.Resume:
@@ -228,7 +228,7 @@ func (r *storedReport) Lines(w, h int) []string {
 }
 
 func (r *storedReport) Update(m tea.Msg) tea.Cmd {
-	if _, tick := m.(Tick); tick && r.s.Top() == Screen(r) {
+	if _, tick := m.(Tick); tick && r.s.Screens.Top() == Screen(r) {
 		return r.s.Refresh()
 	}
 	return nil
@@ -241,7 +241,7 @@ func (r *storedReport) Keys() keys.Map {
 
 func (r *storedReport) Press(p keys.Press) tea.Cmd {
 	if p.Action == keys.Back {
-		r.s.Pop()
+		r.s.Screens.Pop()
 		return nil
 	}
 	return r.Report.Press(p)

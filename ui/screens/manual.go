@@ -30,9 +30,9 @@ type ShowManualPlan struct {
 // ShowPlan opens the review of a plan.
 func (s *Wizard) ShowPlan(plan engine.Plan, req backend.PlanRequest) tea.Cmd {
 	if !plan.Manual {
-		return s.Push(NewReview(s, plan, req))
+		return s.Screens.Push(NewReview(s, plan, req))
 	}
-	m := ShowManualPlan{From: s.Top(), Plan: plan}
+	m := ShowManualPlan{From: s.Screens.Top(), Plan: plan}
 	return func() tea.Msg { return m }
 }
 

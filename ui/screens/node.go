@@ -49,7 +49,7 @@ type (
 // machine that has the lab, and not for those who come to a trainer.
 func (s *Wizard) nodeKeys() keys.Map {
 	m := keys.Map{{Action: keys.Log, Help: "ui.key.log"}, {Action: keys.Tables, Help: "ui.key.tables"}}
-	if !s.Seated() {
+	if s.Seat == nil {
 		m = slices.Insert(m, 1, keys.Binding{Action: keys.Shell, Help: "ui.key.shell"})
 	}
 	return m
@@ -113,19 +113,9 @@ func (s *Wizard) showTables(node string) tea.Cmd {
 	})
 }
 
-// Handle takes the messages of what was opened on a node.
-func (s *Wizard) Handle(m tea.Msg) tea.Cmd {
+// handleNode takes the messages of what was opened on a node.
+func (s *Wizard) handleNode(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
-	case Tick, *polled, objectsDeleted, watchEnded:
-		return s.handlePolls(m)
-	case Started, runResumed:
-		s.starting = false
-	case notKept:
-		s.Flash(errText(m.err))
-	case toldTrainer:
-		return s.hear(m)
-	case fileUnusable:
-		s.Flash(msg.M("ui.file-unusable", "error", m.err.Error()))
 	case logOpened:
 		m.view.Follows(m.stop)
 	case logGrew:
@@ -143,13 +133,13 @@ func (s *Wizard) Handle(m tea.Msg) tea.Cmd {
 		m.to.text, m.to.err = strings.Join(lines, "\n"), m.err
 	case shellReady:
 		if m.err != nil {
-			s.Flash(msg.M("ui.shell.failed", "node", m.node, "error", m.err.Error()))
+			s.Flash.Show(msg.M("ui.shell.failed", "node", m.node, "error", m.err.Error()))
 			return nil
 		}
 		return tea.Exec(m.shell, func(err error) tea.Msg { return shellLeft{node: m.node, err: err} })
 	case shellLeft:
 		if m.err != nil {
-			s.Flash(msg.M("ui.shell.failed", "node", m.node, "error", m.err.Error()))
+			s.Flash.Show(msg.M("ui.shell.failed", "node", m.node, "error", m.err.Error()))
 		}
 	}
 	return nil

@@ -40,7 +40,7 @@ func (s *Wizard) DescribeTop() msg.Msg {
 	if s.IsOffline() {
 		return msg.M("cmd.bundle.offline")
 	}
-	return s.Top().About()
+	return s.Screens.Top().About()
 }
 
 // readClusterClock returns the time from which the age of a snapshot or a certificate is counted.

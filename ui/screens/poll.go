@@ -2,6 +2,8 @@ package screens
 
 import (
 	"context"
+	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"slices"
 	"time"
 
@@ -23,9 +25,14 @@ const (
 	refreshWhenOutdated   = 2 * time.Second
 )
 
-// polling is what the session knows of the cluster between two diagnoses.
-type polling struct {
+// Poller polls the members, and keeps what is known of the cluster between two diagnoses.
+type Poller struct {
 	monitor.Monitor
+	source func() backend.Monitor
+	do     func(work func(context.Context) tea.Msg) tea.Cmd
+	// served outlasts the poller, which a run replaces.
+	served *servedTimes
+
 	ticks    int
 	inFlight map[pollKey]bool
 	// changing means that the last diagnosis may have been taken in the middle of a change.
@@ -55,9 +62,9 @@ type pollKey struct {
 // recordFunc stores a response, and reports whether that has to be shown before the next tick.
 type recordFunc func() (urgent bool)
 
-// polled carries a response to Update, which calls record. A response to an earlier polling is dropped with it.
+// polled carries a response to Update, which calls record. A response to an earlier Poller is dropped with it.
 type polled struct {
-	from   *polling
+	from   *Poller
 	key    pollKey
 	record recordFunc
 	urgent bool
@@ -67,78 +74,48 @@ type polled struct {
 // time of an idle wizard would go into that.
 func (p *polled) KeepsFrame() bool { return !p.urgent }
 
-// startPoll runs a request unless the same one is still waiting for its response.
-func (s *Wizard) startPoll(key pollKey, request func(context.Context) recordFunc) tea.Cmd {
-	p := s.polls()
+// start runs a request unless the same one is still waiting for its response.
+func (p *Poller) start(key pollKey, request func(context.Context) recordFunc) tea.Cmd {
 	if p.inFlight[key] {
 		return nil
 	}
 	p.inFlight[key] = true
-	return s.Do(func(ctx context.Context) tea.Msg { return &polled{from: p, key: key, record: request(ctx)} })
+	return p.do(func(ctx context.Context) tea.Msg { return &polled{from: p, key: key, record: request(ctx)} })
 }
 
-func (s *Wizard) polls() *polling {
-	if s.polling == nil {
-		s.polling = &polling{inFlight: map[pollKey]bool{}}
-	}
-	return s.polling
-}
-
-// handlePolls polls on every tick, and records the responses.
-func (s *Wizard) handlePolls(m tea.Msg) tea.Cmd {
-	switch m := m.(type) {
-	case Tick:
-		return tea.Batch(s.pollMembers(), s.watchDeletions())
-	case *polled:
-		delete(m.from.inFlight, m.key)
-		m.urgent = m.record()
-	case objectsDeleted:
-		m.watch.confirmed = true
-		s.polls().RecordDeletions(s.Now(), m.ids)
-	case watchEnded:
-		m.watch.err, m.watch.endedAt = m.err, s.Now()
-	}
-	return nil
-}
-
-// pollMembers polls each member by itself, so that one that hangs delays no other. A run polls for itself.
-func (s *Wizard) pollMembers() tea.Cmd {
-	source := s.Back.Monitor
-	if source == nil || !s.HaveFacts || s.Running || s.Graded() {
-		return nil
-	}
-	p, at := s.polls(), s.Now()
+// pollMembers polls each member by itself, so that one that hangs delays no other.
+func (p *Poller) pollMembers(nodes []nodeops.NodeFacts, at time.Time) tea.Cmd {
 	var cmds []tea.Cmd
-	for _, n := range s.Facts.Nodes {
+	for _, n := range nodes {
 		if !monitor.CanPoll(n) {
 			continue
 		}
-		cmds = append(cmds, s.startPoll(pollKey{n.Node, pollEndpoint}, func(ctx context.Context) recordFunc {
-			e := source().PollForScreen(ctx, n)
+		cmds = append(cmds, p.start(pollKey{n.Node, pollEndpoint}, func(ctx context.Context) recordFunc {
+			e := p.source().PollForScreen(ctx, n)
 			return func() bool {
 				if e.Healthy {
-					s.served.record(n.Node, timeline.Span{From: at, To: at})
+					p.served.record(n.Node, timeline.Span{From: at, To: at})
 				}
 				return p.RecordEndpoint(n.Node, at, e)
 			}
 		}))
 		if p.ticks%int(monitor.Step/time.Second) == 0 && n.Endpoint.Answers {
-			cmds = append(cmds, s.startPoll(pollKey{n.Node, pollMetrics}, func(ctx context.Context) recordFunc {
-				metrics, err := source().ReadMetrics(ctx, n)
+			cmds = append(cmds, p.start(pollKey{n.Node, pollMetrics}, func(ctx context.Context) recordFunc {
+				metrics, err := p.source().ReadMetrics(ctx, n)
 				fsyncs, ok := monitor.ParseFsyncs(metrics)
 				return func() bool { p.RecordFsyncs(n.Node, fsyncs, ok && err == nil); return false }
 			}))
 		}
 		// A member that is down refuses connections in the same way, whatever its service does.
 		if p.ticks%int(monitor.Step/time.Second) == 0 && !n.Endpoint.Answers && n.Service.Installed() {
-			cmds = append(cmds, s.startPoll(pollKey{n.Node, pollService}, func(ctx context.Context) recordFunc {
-				service := source().PollService(ctx, n)
+			cmds = append(cmds, p.start(pollKey{n.Node, pollService}, func(ctx context.Context) recordFunc {
+				service := p.source().PollService(ctx, n)
 				return func() bool { p.RecordService(n.Node, at, service); return false }
 			}))
 		}
 		if p.ticks%readyzEvery == readyzEvery-1 && n.Readyz.Asked {
-			cmds = append(cmds, s.startPoll(pollKey{n.Node, pollReadyz}, func(ctx context.Context) recordFunc {
-				r := source().Readyz(ctx, n.Node)
+			cmds = append(cmds, p.start(pollKey{n.Node, pollReadyz}, func(ctx context.Context) recordFunc {
+				r := p.source().Readyz(ctx, n.Node)
 				return func() bool { p.RecordReadyz(n.Node, at, r); return false }
 			}))
 		}
@@ -148,22 +125,47 @@ func (s *Wizard) pollMembers() tea.Cmd {
 }
 
 // measureUsage has the agent on a node find out what fills its database.
-func (s *Wizard) measureUsage(node string) tea.Cmd {
-	source := s.Back.Monitor
-	n, found := s.polls().UpdateFacts(s.Facts).NodeByName(node)
-	if source == nil || !found {
+func (p *Poller) measureUsage(f etcdops.Facts, node string, at time.Time) tea.Cmd {
+	n, found := p.UpdateFacts(f).NodeByName(node)
+	if p.source == nil || !found {
 		return nil
 	}
-	p, at := s.polls(), s.Now()
-	return s.startPoll(pollKey{kind: pollUsage}, func(ctx context.Context) recordFunc {
-		usage := source().MeasureUsage(ctx, n)
+	return p.start(pollKey{kind: pollUsage}, func(ctx context.Context) recordFunc {
+		usage := p.source().MeasureUsage(ctx, n)
 		return func() bool { p.usage, p.usageAt = usage, at; return true }
 	})
 }
 
+func (p *Poller) listEvents() []monitor.Event { return dashboard.ListEvents(&p.Monitor, p.logEvents) }
+
+// Polls returns the poller of the time since the last run.
+func (s *Wizard) Polls() *Poller {
+	if s.poller == nil {
+		s.poller = &Poller{source: s.Back.Monitor, do: s.Do, served: &s.served, inFlight: map[pollKey]bool{}}
+	}
+	return s.poller
+}
+
+// poll runs on every tick. A run polls for itself, and has no watch beside it: etcd would wait for that to stop.
+func (s *Wizard) poll() tea.Cmd {
+	if s.Back.Monitor == nil {
+		return nil
+	}
+	var polls tea.Cmd
+	var watchable []nodeops.NodeFacts
+	isIdle := s.HaveFacts && !s.Run.IsActive()
+	if isIdle && !s.Graded() {
+		polls = s.Polls().pollMembers(s.Facts.Nodes, s.Now())
+	}
+	if isIdle && !s.Run.Starting && s.Manual == nil && s.Info.Drill == "" {
+		watchable = slices.DeleteFunc(s.EvaluateStatus().Facts.Nodes, func(n nodeops.NodeFacts) bool { return !n.Endpoint.Healthy || !monitor.CanPoll(n) })
+	}
+	return tea.Batch(polls, s.Deletions.follow(watchable, s.Now()))
+}
+
 // EvaluateStatus returns the state that the status band shows.
 func (s *Wizard) EvaluateStatus() monitor.Status {
-	return s.polls().Evaluate(s.Facts, s.Verdict, s.FactsAt)
+	return s.Polls().Evaluate(s.Facts, s.Verdict, s.FactsAt)
 }
 
 // IsHealthy reports whether the status band says so.
@@ -178,7 +180,7 @@ func (s *Wizard) chooseRefreshInterval() time.Duration {
 		return refreshEvery
 	}
 	switch status := s.EvaluateStatus(); {
-	case status.Outdated, s.polls().changing:
+	case status.Outdated, s.Polls().changing:
 		return refreshWhenOutdated
 	case status.State == monitor.Healthy && len(s.Verdict.Causes) == 0:
 		return refreshWhileConfirmed
@@ -194,7 +196,7 @@ func (s *Wizard) RenderStatusBand(w int) string {
 			return band
 		}
 	}
-	if !s.HaveFacts || s.Running || s.drill.isBlind() || s.Graded() || s.Top().Step() == StepExecute {
+	if !s.HaveFacts || s.Run.IsActive() || s.drill.isBlind() || s.Graded() || s.Screens.Top().Step() == StepExecute {
 		return ""
 	}
 	staleAfter := 3 * refreshEvery
@@ -205,6 +207,6 @@ func (s *Wizard) RenderStatusBand(w int) string {
 }
 
 // HasSeenDeletion reports whether an object was seen to be deleted after a time.
-func (s *Wizard) HasSeenDeletion(after time.Time) bool {
-	return slices.ContainsFunc(s.polls().Events(), func(e monitor.Event) bool { return e.IsDeletion() && e.At.After(after) })
+func (p *Poller) HasSeenDeletion(after time.Time) bool {
+	return slices.ContainsFunc(p.Events(), func(e monitor.Event) bool { return e.IsDeletion() && e.At.After(after) })
 }

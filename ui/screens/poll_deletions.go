@@ -7,11 +7,10 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/data/kubeobject"
-	"github.com/novatui/novatui/etcdops/monitor"
 	"github.com/novatui/novatui/etcdops/nodeops"
-	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/theme"
 )
 
@@ -39,46 +38,48 @@ type (
 	}
 )
 
-// watchDeletions keeps one watch open on a healthy member. There is none during a run: etcd would wait for it to stop.
-func (s *Wizard) watchDeletions() tea.Cmd {
-	source, w := s.Back.Monitor, s.deletions
-	if source == nil {
-		return nil
-	}
-	var healthy []nodeops.NodeFacts
-	if s.HaveFacts && !s.Running && !s.starting && s.Manual == nil && s.Info.Drill == "" {
-		healthy = slices.DeleteFunc(s.EvaluateStatus().Facts.Nodes, func(n nodeops.NodeFacts) bool { return !n.Endpoint.Healthy || !monitor.CanPoll(n) })
-	}
+// DeletionWatcher keeps one watch for deleted objects open.
+type DeletionWatcher struct {
+	source func() backend.Monitor
+	do     func(work func(context.Context) tea.Msg) (tea.Cmd, context.CancelFunc)
+	send   func(tea.Msg)
+	// watch is nil while no member is watched.
+	watch *deletionWatch
+}
+
+// follow keeps the watch on one of the healthy members, and closes it if there is none.
+func (d *DeletionWatcher) follow(healthy []nodeops.NodeFacts, now time.Time) tea.Cmd {
+	w := d.watch
 	if w != nil && slices.ContainsFunc(healthy, func(n nodeops.NodeFacts) bool { return n.Node == w.node }) &&
-		(w.err == nil || s.Now().Sub(w.endedAt) < rewatchAfter) {
+		(w.err == nil || now.Sub(w.endedAt) < rewatchAfter) {
 		return nil
 	}
-	s.CloseWatch()
+	d.Close()
 	if len(healthy) == 0 {
 		return nil
 	}
 	next := &deletionWatch{node: healthy[0].Node}
-	cmd, cancel := s.DoCancellable(func(ctx context.Context) tea.Msg {
-		return watchEnded{next, source().WatchDeletions(ctx, healthy[0], func(ids []kubeobject.Object) { s.Send(objectsDeleted{next, ids}) })}
+	cmd, cancel := d.do(func(ctx context.Context) tea.Msg {
+		return watchEnded{next, d.source().WatchDeletions(ctx, healthy[0], func(ids []kubeobject.Object) { d.send(objectsDeleted{next, ids}) })}
 	})
-	s.deletions, next.cancel = next, cancel
+	d.watch, next.cancel = next, cancel
 	return cmd
 }
 
-// CloseWatch ends the watch for deletions until the next tick.
-func (s *Wizard) CloseWatch() {
-	if s.deletions != nil {
-		s.deletions.cancel()
+// Close ends the watch for deletions until the next tick.
+func (d *DeletionWatcher) Close() {
+	if d.watch != nil {
+		d.watch.cancel()
 	}
-	s.deletions = nil
+	d.watch = nil
 }
 
 // KeepsFrame leaves a deletion to the next tick, because a namespace brings hundreds.
 func (objectsDeleted) KeepsFrame() bool { return true }
 
-// describeWatch says whether deletions are being seen.
-func (s *Wizard) describeWatch() (theme.Token, msg.Msg) {
-	switch w := s.deletions; {
+// describe says whether deletions are being seen.
+func (d *DeletionWatcher) describe(registry string) (theme.Token, msg.Msg) {
+	switch w := d.watch; {
 	case w == nil:
 		return theme.Warn, msg.M("ui.events.unwatched")
 	case w.err != nil:
@@ -86,9 +87,5 @@ func (s *Wizard) describeWatch() (theme.Token, msg.Msg) {
 	case !w.confirmed:
 		return theme.Dim, msg.M("ui.checking")
 	}
-	return theme.Dim, msg.M("ui.events.watched", "prefix", s.Facts.Platform().Traits().Registry)
-}
-
-func (s *Wizard) listEvents() []monitor.Event {
-	return dashboard.ListEvents(&s.polls().Monitor, s.polls().logEvents)
+	return theme.Dim, msg.M("ui.events.watched", "prefix", registry)
 }

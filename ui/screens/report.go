@@ -87,7 +87,7 @@ func (r *Report) Update(m tea.Msg) tea.Cmd {
 		r.s.Open(t.plan.explainFailure(r.s))
 		return nil
 	}
-	return r.s.Push(NewReview(r.s, t.plan.plan, t.plan.req))
+	return r.s.Screens.Push(NewReview(r.s, t.plan.plan, t.plan.req))
 }
 
 // startable are the things to do that a procedure can begin.
@@ -145,7 +145,7 @@ func (r *Report) Press(p keys.Press) tea.Cmd {
 		}
 	case keys.Enter:
 		if r.s.drill.isGradable() {
-			return r.s.Push(NewGrade(r.s))
+			return r.s.Screens.Push(NewGrade(r.s))
 		}
 		if r.todo == noTask {
 			return r.diagnoseAgain()
@@ -164,7 +164,7 @@ func (r *Report) Press(p keys.Press) tea.Cmd {
 }
 
 func (r *Report) diagnoseAgain() tea.Cmd {
-	r.s.BackTo(StepDiagnose)
+	r.s.Screens.BackTo(StepDiagnose)
 	return r.s.Collect()
 }
 

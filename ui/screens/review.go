@@ -75,11 +75,11 @@ func (r *Review) Update(m tea.Msg) tea.Cmd {
 			r.s.Open(refused(r.s, msg.M("ui.review.not-started"), m.Err, func() tea.Cmd { return r.start(r.given) }))
 			return r.s.Collect() // The refusal has seen something that the recommendation did not know.
 		}
-		r.s.Preparing = false
+		r.s.Run.Preparing = false
 		r.s.drill.recordRun(r.plan.Procedure)
 		r.s.repair.recordStart(m.Run.ID(), r.req)
-		r.s.BackTo(StepDiagnose)
-		return tea.Batch(r.s.keep(), r.s.Push(NewExecute(r.s, r.plan, m.Run)))
+		r.s.Screens.BackTo(StepDiagnose)
+		return tea.Batch(r.s.drill.keep(), r.s.Screens.Push(NewExecute(r.s, r.plan, m.Run)))
 	case replanned:
 		if !r.again {
 			return nil
@@ -159,11 +159,11 @@ func (r *Review) Press(p keys.Press) tea.Cmd {
 	switch p.Action {
 	case keys.Back:
 		if r.starting {
-			r.s.flashWhile(msg.M("ui.review.starting-stays"), func() bool { return r.s.Top() == Screen(r) })
+			r.s.Flash.showWhile(msg.M("ui.review.starting-stays"), func() bool { return r.s.Screens.Top() == Screen(r) })
 			return nil
 		}
 		r.withdraw()
-		r.s.Pop()
+		r.s.Screens.Pop()
 	case keys.Up, keys.PrevPane:
 		r.at = max(0, r.at-1)
 	case keys.Down, keys.NextPane:
@@ -240,7 +240,7 @@ func (r *Review) confirm() tea.Cmd {
 		return r.pressMore(keys.Guards)
 	}
 	if r.s.IsOffline() {
-		r.s.Flash(msg.M("cmd.bundle.offline"))
+		r.s.Flash.Show(msg.M("cmd.bundle.offline"))
 		return nil
 	}
 	var fields []overlay.Field
@@ -276,7 +276,7 @@ func (r *Review) needsName() bool {
 }
 
 func (r *Review) start(a engine.Approval) tea.Cmd {
-	r.starting, r.s.starting, r.given = true, true, a
+	r.starting, r.s.Run.Starting, r.given = true, true, a
 	plan := r.plan
 	return r.s.Do(func(ctx context.Context) tea.Msg {
 		run, err := r.s.Back.Start(ctx, plan, a)

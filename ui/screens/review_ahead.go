@@ -29,25 +29,25 @@ type prepared struct {
 func (r *Review) prepared(m prepared) {
 	if m.hash == r.plan.Hash && r.ahead.under {
 		r.ahead = ahead{ready: m.err == nil, err: m.err}
-		r.s.Preparing = r.ahead.ready
+		r.s.Run.Preparing = r.ahead.ready
 	}
 }
 
 // prepare lets the nodes begin with what costs nothing, where the plan has something like that.
 func (r *Review) prepare() tea.Cmd {
-	r.ahead, r.s.Preparing = ahead{}, false
+	r.ahead, r.s.Run.Preparing = ahead{}, false
 	back := r.s.Back.Preparer
 	if back == nil || !back.Prepares(r.plan) {
 		return nil
 	}
-	r.ahead.under, r.s.Preparing = true, true
+	r.ahead.under, r.s.Run.Preparing = true, true
 	plan := r.plan
 	return r.s.Do(func(ctx context.Context) tea.Msg { return prepared{plan.Hash, back.Prepare(ctx, plan)} })
 }
 
 // withdraw takes it away again.
 func (r *Review) withdraw() {
-	r.ahead, r.s.Preparing = ahead{}, false
+	r.ahead, r.s.Run.Preparing = ahead{}, false
 	if back := r.s.Back.Preparer; back != nil {
 		back.Withdraw()
 	}

@@ -15,8 +15,10 @@ import (
 	"github.com/novatui/novatui/ui/theme"
 )
 
-// seat is the wizard of a trainee whose drill a trainer hosts.
-type seat struct {
+// Seat is the link of a trainee to the trainer who hosts the drill. Without a trainer it is nil, which the exported
+// methods allow.
+type Seat struct {
+	s       *Wizard
 	trainer backend.Seated
 	heard   drills.Word
 	typed   []string
@@ -33,70 +35,66 @@ type toldTrainer struct {
 }
 
 // Sit makes the session the one of a trainee with a trainer.
-func (s *Wizard) Sit(t backend.Seated) { s.seat = &seat{trainer: t, heard: t.Heard()} }
-
-// Seated reports whether a trainer hosts the drill: then nothing may lead out of it.
-func (s *Wizard) Seated() bool { return s.seat != nil }
+func (s *Wizard) Sit(t backend.Seated) { s.Seat = &Seat{s: s, trainer: t, heard: t.Heard()} }
 
 // Halted reports whether the trainer has paused: then no key counts.
-func (s *Wizard) Halted() bool { return s.seat != nil && !s.seat.halted.IsZero() }
+func (t *Seat) Halted() bool { return t != nil && !t.halted.IsZero() }
 
 // Typed notes a key for the trainer, but none of an answer that may be a secret.
-func (s *Wizard) Typed(k tea.KeyPressMsg) {
-	if s.seat == nil {
+func (t *Seat) Typed(k tea.KeyPressMsg) {
+	if t == nil {
 		return
 	}
-	if top, ok := s.Overlays.Top(); ok {
+	if top, ok := t.s.Overlays.Top(); ok {
 		if _, asks := top.(*overlay.Prompt); asks {
 			return
 		}
 	}
-	t := append(s.seat.typed, k.String())
-	s.seat.typed = t[max(0, len(t)-drills.MostKeys):]
+	typed := append(t.typed, k.String())
+	t.typed = typed[max(0, len(typed)-drills.MostKeys):]
 }
 
 // TellTrainer says how far the trainee is. The answer of one look is waited for before the next.
-func (s *Wizard) TellTrainer() tea.Cmd {
-	if s.seat == nil || s.drill == nil || s.seat.telling {
+func (t *Seat) TellTrainer() tea.Cmd {
+	if t == nil || t.s.drill == nil || t.telling {
 		return nil
 	}
-	s.seat.telling = true
-	trainer := s.seat.trainer
-	attempt := s.drill.Attempt
-	if s.Halted() {
-		attempt.At = attempt.At.Add(s.Now().Sub(s.seat.halted))
+	t.telling = true
+	trainer := t.trainer
+	attempt := t.s.drill.Attempt
+	if t.Halted() {
+		attempt.At = attempt.At.Add(t.s.Now().Sub(t.halted))
 	}
-	seen := drills.Seen{Place: s.whereabouts(), Attempt: attempt, Keys: append([]string(nil), s.seat.typed...), Heard: s.seat.heard}
-	return s.Do(func(ctx context.Context) tea.Msg {
+	seen := drills.Seen{Place: t.whereabouts(), Attempt: attempt, Keys: append([]string(nil), t.typed...), Heard: t.heard}
+	return t.s.Do(func(ctx context.Context) tea.Msg {
 		word, err := trainer.Tell(ctx, seen)
 		return toldTrainer{word, err}
 	})
 }
 
 // whereabouts is how far the trainee is.
-func (s *Wizard) whereabouts() string {
-	top, open := s.Overlays.Top()
-	_, answers := s.Top().(*Commit)
+func (t *Seat) whereabouts() string {
+	top, open := t.s.Overlays.Top()
+	_, answers := t.s.Screens.Top().(*Commit)
 	switch {
-	case s.drill.graded:
+	case t.s.drill.graded:
 		return drills.PlaceDone
-	case s.Running:
+	case t.s.Run.IsActive():
 		return drills.PlaceRepairs
-	case s.drill.Attempt.Proved:
+	case t.s.drill.Attempt.Proved:
 		return drills.PlaceMended
-	case open && top == s.drill.story:
+	case open && top == t.s.drill.story:
 		return drills.PlaceStory
-	case answers && s.drill.isBlind():
+	case answers && t.s.drill.isBlind():
 		return drills.PlaceAnswers
-	case s.drill.isBlind():
+	case t.s.drill.isBlind():
 		return drills.PlaceLooks
 	}
 	return drills.PlaceChooses
 }
 
 // hear does what the trainer wants. A trainer who cannot be heard changes nothing.
-func (s *Wizard) hear(m toldTrainer) tea.Cmd {
-	t := s.seat
+func (t *Seat) hear(m toldTrainer) tea.Cmd {
 	t.telling = false
 	if m.err != nil {
 		return nil
@@ -104,55 +102,54 @@ func (s *Wizard) hear(m toldTrainer) tea.Cmd {
 	if m.word.Ended {
 		return func() tea.Msg { return Leave{} }
 	}
-	cmds := []tea.Cmd{s.halt(m.word.Paused)}
-	if m.word.Hints > t.heard.Hints && s.HaveFacts { // a hint is made of them
+	cmds := []tea.Cmd{t.halt(m.word.Paused)}
+	if m.word.Hints > t.heard.Hints && t.s.HaveFacts { // a hint is made of them
 		t.heard.Hints = m.word.Hints
-		cmds = append(cmds, s.hint(s.appear))
+		cmds = append(cmds, t.s.drill.hint(t.appear))
 	}
-	if m.word.Strikes > t.heard.Strikes && !s.Running { // a run is left to its end
+	if m.word.Strikes > t.heard.Strikes && !t.s.Run.IsActive() { // a run is left to its end
 		t.heard.Strikes = m.word.Strikes
-		cmds = append(cmds, s.struck())
+		cmds = append(cmds, t.struck())
 	}
 	return tea.Batch(cmds...)
 }
 
 // appear shows what the trainee has not asked for: the keys that he is pressing are not meant for it.
-func (s *Wizard) appear(o overlay.Overlay) { s.Overlays.OpenByItself(o, s.Now()) }
+func (t *Seat) appear(o overlay.Overlay) { t.s.Overlays.OpenByItself(o, t.s.Now()) }
 
 // halt stops the drill while the trainer speaks, and the run that goes on with it. The time does not count.
-func (s *Wizard) halt(paused bool) tea.Cmd {
-	t := s.seat
+func (t *Seat) halt(paused bool) tea.Cmd {
 	switch {
 	case paused && t.halted.IsZero():
-		t.halted, t.goOn = s.Now(), s.Hold()
+		t.halted, t.goOn = t.s.Now(), t.s.Run.Hold()
 	case !paused && !t.halted.IsZero():
-		s.drill.Attempt.At = s.drill.Attempt.At.Add(s.Now().Sub(t.halted))
+		t.s.drill.Attempt.At = t.s.drill.Attempt.At.Add(t.s.Now().Sub(t.halted))
 		t.halted = time.Time{}
-		return tea.Batch(t.goOn(), s.keep())
+		return tea.Batch(t.goOn(), t.s.drill.keep())
 	}
 	return nil
 }
 
 // struck begins with the cluster anew, because the trainer has broken it again. Whoever has his result
 // already begins another attempt.
-func (s *Wizard) struck() tea.Cmd {
-	d := s.drill
+func (t *Seat) struck() tea.Cmd {
+	d := t.s.drill
 	if d.graded {
-		d.graded, d.Attempt = false, drills.Attempt{Drill: d.Attempt.Drill, At: s.Now().UTC()}
+		d.graded, d.Attempt = false, drills.Attempt{Drill: d.Attempt.Drill, At: t.s.Now().UTC()}
 	}
 	d.Attempt.Proved, d.Attempt.RecoveredMS = false, 0
-	s.BackTo(StepDiagnose)
-	s.Forget()
-	s.Overlays.Close(s.seat.notice)
-	s.seat.notice = overlay.NewViewer(s.Kit, msg.M("host.struck.title"), func(w int) []string {
-		return s.paint().Paragraph(theme.Plain, msg.M("host.struck.text"), w, 4)
+	t.s.Screens.BackTo(StepDiagnose)
+	t.s.Forget()
+	t.s.Overlays.Close(t.notice)
+	t.notice = overlay.NewViewer(t.s.Kit, msg.M("host.struck.title"), func(w int) []string {
+		return t.s.paint().Paragraph(theme.Plain, msg.M("host.struck.text"), w, 4)
 	})
-	s.appear(s.seat.notice)
-	return tea.Batch(s.keep(), s.Collect())
+	t.appear(t.notice)
+	return tea.Batch(t.s.drill.keep(), t.s.Collect())
 }
 
 // Halt is what a trainee sees while the trainer has paused.
-func (s *Wizard) Halt() overlay.Overlay { return halt{s} }
+func (t *Seat) Halt() overlay.Overlay { return halt{t.s} }
 
 type halt struct{ s *Wizard }
 
@@ -162,7 +159,7 @@ func (halt) Title() msg.Msg { return msg.M("host.halt.title") }
 // Lines implements overlay.Overlay.
 func (h halt) Lines(w, _ int) []string {
 	return append(h.s.paint().Paragraph(theme.Strong, msg.M("host.halt.text"), w, 3),
-		h.s.T.S(theme.Dim, text.Clock(h.s.Now().Sub(h.s.seat.halted))))
+		h.s.T.S(theme.Dim, text.Clock(h.s.Now().Sub(h.s.Seat.halted))))
 }
 
 // Press implements overlay.Overlay.

@@ -38,7 +38,7 @@ func NewSpace(s *Wizard) Screen {
 
 // listRankings returns the rows that are shown, and the position of the cursor in the focused ranking.
 func (p *space) listRankings() ([]dashboard.Ranking, int) {
-	rankings := dashboard.ListRankings(p.s.polls().usage)
+	rankings := dashboard.ListRankings(p.s.Polls().usage)
 	// The first stays even if it is empty, so that the focus has a place.
 	rankings = append(rankings[:1], slices.DeleteFunc(rankings[1:], func(r dashboard.Ranking) bool { return len(r.Rows) == 0 })...)
 	p.focus = min(p.focus, len(rankings)-1)
@@ -71,7 +71,7 @@ func (*space) Place() msg.Msg { return msg.Msg{} }
 
 // Init measures the database unless that was done before: the agent reads the whole file.
 func (p *space) Init() tea.Cmd {
-	if p.s.polls().usage.Node != "" {
+	if p.s.Polls().usage.Node != "" {
 		return nil
 	}
 	return p.measure()
@@ -79,7 +79,7 @@ func (p *space) Init() tea.Cmd {
 
 // findLargest returns the responding member with the largest database.
 func (p *space) findLargest() (nodeops.NodeFacts, bool) {
-	nodes := slices.DeleteFunc(p.s.polls().UpdateFacts(p.s.Facts).Nodes, func(n nodeops.NodeFacts) bool { return !n.Reachable || !n.Endpoint.Answers })
+	nodes := slices.DeleteFunc(p.s.Polls().UpdateFacts(p.s.Facts).Nodes, func(n nodeops.NodeFacts) bool { return !n.Reachable || !n.Endpoint.Answers })
 	if len(nodes) == 0 {
 		return nodeops.NodeFacts{}, false
 	}
@@ -91,11 +91,11 @@ func (p *space) measure() tea.Cmd {
 	if !ok {
 		return nil
 	}
-	return p.s.measureUsage(n.Node)
+	return p.s.Polls().measureUsage(p.s.Facts, n.Node, p.s.Now())
 }
 
 func (p *space) Update(m tea.Msg) tea.Cmd {
-	onTop := p.s.Top() == Screen(p)
+	onTop := p.s.Screens.Top() == Screen(p)
 	switch m := m.(type) {
 	case Tick:
 		if onTop && !p.planning {
@@ -141,7 +141,7 @@ func (p *space) Press(press keys.Press) tea.Cmd {
 	}
 	switch press.Action {
 	case keys.Back:
-		p.s.Pop()
+		p.s.Screens.Pop()
 	case keys.Again:
 		return p.measure()
 	case keys.Defrag:
@@ -158,7 +158,7 @@ func (p *space) Press(press keys.Press) tea.Cmd {
 }
 
 func (p *space) Lines(w, h int) []string {
-	polls := p.s.polls()
+	polls := p.s.Polls()
 	v := dashboard.Space{
 		Renderer: dashboard.Renderer{Painter: p.s.paint(), Now: p.s.Now()},
 		Usage:    polls.usage, UsageAt: polls.usageAt, Measuring: polls.inFlight[pollKey{kind: pollUsage}], Planning: p.planning,

@@ -34,13 +34,13 @@ func NewWatch(s *Wizard, plan engine.Plan, run backend.Run, here bool) *Watch {
 // Init implements Screen. This wizard changes nothing, and may be left.
 func (w *Watch) Init() tea.Cmd {
 	cmd := w.Execute.Init()
-	w.s.Running, w.s.Run = false, nil
+	w.s.Run.run = nil
 	return cmd
 }
 
 // Update implements Screen.
 func (w *Watch) Update(m tea.Msg) tea.Cmd {
-	if _, tick := m.(Tick); tick && !w.progress.ended && w.s.Top() == Screen(w) && w.s.Now().Sub(w.liveAt) >= statusEvery {
+	if _, tick := m.(Tick); tick && !w.progress.ended && w.s.Screens.Top() == Screen(w) && w.s.Now().Sub(w.liveAt) >= statusEvery {
 		return w.status()
 	}
 	return w.Execute.Update(m)
@@ -62,7 +62,7 @@ func (w *Watch) Press(p keys.Press) tea.Cmd {
 	case w.foreign(p.Action):
 		return nil
 	case p.Action == keys.Back && !w.progress.ended && !w.zoom && w.focusedPane().Query() == "":
-		w.s.Pop()
+		w.s.Screens.Pop()
 		return nil
 	}
 	return w.Execute.Press(p)

@@ -95,7 +95,7 @@ func (p *screen) Update(m tea.Msg) tea.Cmd {
 	case zone.Target:
 		p.move(m.Index - p.at)
 	case screens.Tick:
-		if p.s.Top() == screens.Screen(p) {
+		if p.s.Screens.Top() == screens.Screen(p) {
 			return p.s.Refresh()
 		}
 	}
@@ -115,7 +115,7 @@ func (p *screen) Press(press keys.Press) tea.Cmd {
 	if p.HandleAction(press.Action) {
 		p.applyQuery()
 	} else if press.Action == keys.Back {
-		p.s.Pop()
+		p.s.Screens.Pop()
 	}
 	if len(p.scenarios) == 0 {
 		return nil

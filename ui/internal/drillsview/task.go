@@ -131,11 +131,11 @@ func (p *taskScreen) Update(m tea.Msg) tea.Cmd {
 		return tea.Exec(m.Shell, func(err error) tea.Msg { return shellEnded{err} })
 	case shellEnded:
 		if m.err != nil {
-			p.s.Flash(describeError(m.err))
+			p.s.Flash.Show(describeError(m.err))
 		}
 		return p.check(false)
 	case saveFailed:
-		p.s.Flash(describeError(m.err))
+		p.s.Flash.Show(describeError(m.err))
 	case observed:
 		return p.applyCheck(m)
 	}
@@ -249,7 +249,7 @@ func (p *taskScreen) applyCheck(m observed) tea.Cmd {
 		return nil
 	}
 	p.s.Train(finishedTask{p.back, p.Drill})
-	return p.s.Push(screens.NewGrade(p.s))
+	return p.s.Screens.Push(screens.NewGrade(p.s))
 }
 
 // finishedTask hands the final attempt to the screen with the score.

@@ -56,10 +56,10 @@ func Open(s *screens.Wizard, plan engine.Plan) tea.Cmd {
 		err = engine.ErrManual
 	}
 	if err != nil {
-		s.Flash(engine.Explain(err))
+		s.Flash.Show(engine.Explain(err))
 		return nil
 	}
-	return s.Push(&preflight{s: s, guide: guide, plan: opened, plannedAt: s.Now(), overrides: map[string]string{}})
+	return s.Screens.Push(&preflight{s: s, guide: guide, plan: opened, plannedAt: s.Now(), overrides: map[string]string{}})
 }
 
 func (*preflight) Step() screens.Step { return screens.StepReview }
@@ -71,7 +71,7 @@ func (*preflight) Init() tea.Cmd      { return nil }
 func (p *preflight) Update(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
 	case screens.Tick:
-		if p.s.Top() == screens.Screen(p) && p.cancel == nil {
+		if p.s.Screens.Top() == screens.Screen(p) && p.cancel == nil {
 			return p.s.Refresh()
 		}
 	case replanned:
@@ -96,7 +96,7 @@ func (p *preflight) takePlan(m replanned) tea.Cmd {
 	same := isSamePlan(p.plan, opened)
 	p.plan, p.plannedAt, p.top = opened, p.s.Now(), 0
 	if !same {
-		p.s.Flash(msg.M("ui.manual.changed"))
+		p.s.Flash.Show(msg.M("ui.manual.changed"))
 	}
 	if !m.start || !same || len(opened.Blocked()) > 0 {
 		return nil
@@ -147,7 +147,7 @@ func (p *preflight) Press(press keys.Press) tea.Cmd {
 		if p.cancel != nil {
 			p.cancel()
 		}
-		p.s.Pop()
+		p.s.Screens.Pop()
 	case keys.Again:
 		return p.replan(false)
 	case keys.Guards:
@@ -197,10 +197,10 @@ func (p *preflight) replan(start bool) (cmd tea.Cmd) {
 
 func (p *preflight) start() tea.Cmd {
 	if len(p.plan.Book.Steps) == 0 {
-		p.s.Flash(msg.M("ui.manual.no-steps"))
+		p.s.Flash.Show(msg.M("ui.manual.no-steps"))
 		return nil
 	}
-	p.s.BackTo(screens.StepDiagnose)
+	p.s.Screens.BackTo(screens.StepDiagnose)
 	return begin(p.s, p.guide, p.plan)
 }
 

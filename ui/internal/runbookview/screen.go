@@ -64,7 +64,7 @@ func begin(s *screens.Wizard, guide backend.Guide, plan workflows.Opened) tea.Cm
 		return nil
 	})
 	content := formatRunbook(s.P, plan)
-	return tea.Batch(s.Push(r), watch, s.Do(func(ctx context.Context) tea.Msg {
+	return tea.Batch(s.Screens.Push(r), watch, s.Do(func(ctx context.Context) tea.Msg {
 		path, err := s.Back.Save(ctx, "runbook-"+plan.Procedure+"-"+plan.Tag+".txt", []byte(content))
 		return saved{r, path, err}
 	}))
@@ -95,7 +95,7 @@ func (r *screen) isLastObserved() bool { return r.findCurrent() == len(r.plan.Bo
 
 func (r *screen) isFinished() bool { return r.isLastObserved() && len(r.seen.Warnings) == 0 }
 
-func (r *screen) isOnTop() bool { return r.s.Top() == screens.Screen(r) }
+func (r *screen) isOnTop() bool { return r.s.Screens.Top() == screens.Screen(r) }
 
 func (r *screen) Update(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
@@ -103,7 +103,7 @@ func (r *screen) Update(m tea.Msg) tea.Cmd {
 		return r.catchUp()
 	case saved:
 		if m.by == r && m.err != nil {
-			r.s.Flash(msg.M("ui.save-failed", "error", m.err.Error()))
+			r.s.Flash.Show(msg.M("ui.save-failed", "error", m.err.Error()))
 		} else if m.by == r {
 			r.savedAs = m.path
 		}
@@ -112,7 +112,7 @@ func (r *screen) Update(m tea.Msg) tea.Cmd {
 	case shellEnded:
 		r.openingShell = false
 		if m.err != nil {
-			r.s.Flash(msg.M("ui.shell.failed", "node", m.node, "error", m.err.Error()))
+			r.s.Flash.Show(msg.M("ui.shell.failed", "node", m.node, "error", m.err.Error()))
 		}
 		return r.catchUp()
 	case zone.Target:
@@ -264,7 +264,7 @@ func (r *screen) openDetails() {
 
 func (r *screen) askToAbandon() {
 	if r.isFinished() {
-		r.s.Flash(msg.M("ui.manual.finished"))
+		r.s.Flash.Show(msg.M("ui.manual.finished"))
 		return
 	}
 	r.s.Open(overlay.NewMenu(r.s.Kit, msg.M("ui.manual.abandon.title"), r.WarnOfLeaving(), []overlay.Item{
@@ -276,12 +276,12 @@ func (r *screen) askToAbandon() {
 // leave goes back to the diagnosis. An unfinished runbook is observed further.
 func (r *screen) leave() tea.Cmd {
 	if !r.isFinished() {
-		r.s.Pop()
+		r.s.Screens.Pop()
 		r.s.Apply(screens.FactsCollected{Facts: r.seen.Facts, Verdict: r.seen.Verdict}) // The last diagnosis is from before the repair.
 		return r.s.Collect()
 	}
 	if r.savedAs != "" && len(r.plan.Book.FollowUp) > 0 {
-		r.s.Flash(msg.M("ui.manual.follow-up-saved", "path", r.savedAs))
+		r.s.Flash.Show(msg.M("ui.manual.follow-up-saved", "path", r.savedAs))
 	}
 	return r.close()
 }
@@ -289,7 +289,7 @@ func (r *screen) leave() tea.Cmd {
 func (r *screen) close() tea.Cmd {
 	r.stop()
 	r.s.Manual = nil
-	r.s.Pop()
+	r.s.Screens.Pop()
 	r.s.Forget()
 	return r.s.Collect()
 }

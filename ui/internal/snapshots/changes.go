@@ -254,7 +254,7 @@ func (d *diffView) openRow() {
 func (d *diffView) markRow() {
 	row, _ := d.changes.findSelected()
 	if len(row.listObjects()) == 0 {
-		d.s.Flash(msg.M("ui.snapshots.nothing-to-write"))
+		d.s.Flash.Show(msg.M("ui.snapshots.nothing-to-write"))
 	}
 	d.changes.toggleMark(row)
 }
@@ -265,10 +265,10 @@ func (d *diffView) writeObjects() tea.Cmd {
 	case tree.history != nil:
 		return d.writeVersion()
 	case len(ids) == 0:
-		d.s.Flash(msg.M("ui.snapshots.nothing-to-write"))
+		d.s.Flash.Show(msg.M("ui.snapshots.nothing-to-write"))
 		return nil
 	case countFiles(ids) > maxFiles:
-		d.s.Flash(msg.M("ui.snapshots.too-many", "max", maxFiles))
+		d.s.Flash.Show(msg.M("ui.snapshots.too-many", "max", maxFiles))
 		return nil
 	}
 	f, command := tree.file, d.commands.formatGet(tree.file, ids[0], 0)

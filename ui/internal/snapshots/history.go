@@ -84,7 +84,7 @@ func (d *diffView) selectVersion(at int) tea.Cmd {
 func (d *diffView) writeVersion() tea.Cmd {
 	tree, id, version := d.changes, d.preview.id, d.findVersion()
 	if version.Event == "" || version.Event == snapshotview.EventDeleted {
-		d.s.Flash(msg.M("ui.snapshots.history.select"))
+		d.s.Flash.Show(msg.M("ui.snapshots.history.select"))
 		return nil
 	}
 	f, command := tree.file, d.commands.formatGet(tree.file, id, version.Until)

@@ -86,7 +86,7 @@ func (r *jobRunner) showResult(o overlay.Overlay) {
 		return
 	}
 	r.pending = append(r.pending, o)
-	r.s.Flash(msg.M("ui.snapshots.result-waits", "title", o.Title()))
+	r.s.Flash.Show(msg.M("ui.snapshots.result-waits", "title", o.Title()))
 }
 
 func (r *jobRunner) showError(title msg.Msg, err error, command string) {

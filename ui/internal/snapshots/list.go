@@ -116,7 +116,7 @@ func (l *listView) press(a keys.Action) tea.Cmd {
 	case l.query.HandleAction(a):
 		reselect()
 	case a == keys.Back:
-		l.s.Pop()
+		l.s.Screens.Pop()
 	case a == keys.Evidence:
 		l.s.Open(l.paint.newSheet(msg.M("ui.snapshots.title.details"), slices.Concat(l.describeSelected(), l.describeSearch(), l.listCommands())))
 	case a == keys.File:

@@ -46,7 +46,7 @@ func (l *listView) listNotices() (lines []string) {
 	if len(l.listing.Warnings) > 0 {
 		add(l.s.P.T("ui.snapshots.incomplete"))
 	}
-	if l.s.HasSeenDeletion(l.listing.SearchedAt) && !l.listedAt.IsZero() {
+	if l.s.Polls().HasSeenDeletion(l.listing.SearchedAt) && !l.listedAt.IsZero() {
 		add(l.s.P.T("ui.snapshots.deleted-since", "key", keys.Label(keys.Again)))
 	}
 	if l.s.EvaluateStatus().State == monitor.QuorumLost && l.s.HasEtcdAccess() {

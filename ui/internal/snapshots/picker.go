@@ -101,7 +101,7 @@ func (p *picker) Update(m tea.Msg) tea.Cmd {
 	case tea.PasteMsg: // Paste has changed the path, and cannot return a command.
 		return p.followPath()
 	case zone.Target:
-		if m.Kind == zone.Row && m.Index < len(p.listRows()) && p.s.Top() == screens.Screen(p) {
+		if m.Kind == zone.Row && m.Index < len(p.listRows()) && p.s.Screens.Top() == screens.Screen(p) {
 			p.at = m.Index
 		}
 	case jobDone:
@@ -154,7 +154,7 @@ func (p *picker) Press(press keys.Press) tea.Cmd {
 		p.planJob = nil
 	case a == keys.Back:
 		p.listJob.stop()
-		p.s.Pop()
+		p.s.Screens.Pop()
 	case (a == keys.Enter || a == keys.NextPane) && row.IsDir:
 		return p.setPath(withSlash(filepath.Join(expandHome(dir), row.Name)))
 	case a == keys.NextPane && selected:

@@ -55,7 +55,7 @@ func New(s *screens.Wizard) screens.Screen {
 	return p
 }
 
-func (p *screen) isOnTop() bool { return p.s.Top() == screens.Screen(p) }
+func (p *screen) isOnTop() bool { return p.s.Screens.Top() == screens.Screen(p) }
 
 func (*screen) Step() screens.Step { return screens.StepChoose }
 func (*screen) About() msg.Msg     { return msg.M("ui.snapshots.about") }
@@ -105,7 +105,7 @@ func (p *screen) Update(m tea.Msg) tea.Cmd {
 
 // followCluster drops or renews what the cluster has outdated.
 func (p *screen) followCluster() tea.Cmd {
-	if p.s.Running { // what was compared with the live data no longer holds
+	if p.s.Run.IsActive() { // what was compared with the live data no longer holds
 		p.diff.close()
 		p.list.listing, p.list.listedAt, p.list.at = snapshotview.Listing{}, time.Time{}, 0
 	}
@@ -143,7 +143,7 @@ func (p *screen) Press(press keys.Press) tea.Cmd {
 		if press.Action == keys.Back {
 			p.jobs.job.stop()
 			p.jobs.job = nil
-			p.s.Flash(msg.M("ui.snapshots.cancelled"))
+			p.s.Flash.Show(msg.M("ui.snapshots.cancelled"))
 		}
 		return nil
 	case press.Action == keys.Copy:
