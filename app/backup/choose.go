@@ -77,7 +77,7 @@ func (c Client) keepStream(ctx context.Context, s *session.Session, name string)
 	if err != nil {
 		return "", err
 	}
-	kept, err := s.HoldStream(x.File(), x.SHA256)
+	kept, err := s.Intermediates.HoldStream(x.File(), x.SHA256)
 	if err != nil {
 		return "", err
 	}

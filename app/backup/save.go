@@ -78,7 +78,7 @@ func (c Client) Save(ctx context.Context, s *session.Session, path string, o Sav
 // saveNewest does without quorum, except in a scheduled run: that has to fail, so that its alerts fire.
 func saveNewest(ctx context.Context, s *session.Session, path string, o SaveOptions) (saved session.SavedData, err error) {
 	if o.Schedule.Store == "" {
-		return s.SaveNewest(ctx, path, o.AllowEmpty)
+		return s.Saver().SaveNewest(ctx, path, o.AllowEmpty)
 	}
 	saved.From = session.FromQuorum
 	saved.Node, saved.Inspection, err = takeSnapshot(ctx, s, path, o)
@@ -87,9 +87,9 @@ func saveNewest(ctx context.Context, s *session.Session, path string, o SaveOpti
 
 func takeSnapshot(ctx context.Context, s *session.Session, path string, o SaveOptions) (from string, x etcddb.Inspection, err error) {
 	if o.AllowEmpty {
-		return s.SaveEvenEmpty(ctx, path)
+		return s.Saver().SaveEvenEmpty(ctx, path)
 	}
-	return s.Save(ctx, path)
+	return s.Saver().Save(ctx, path)
 }
 
 // errPartial: the snapshot was saved, and the files of some master were not.
@@ -169,7 +169,7 @@ func (c Client) saveExtras(ctx context.Context, s *session.Session, x etcddb.Ins
 
 // expire deletes old backups. Each part goes only if the new backup has one in its place.
 func expire(ctx context.Context, s *session.Session, x etcddb.Inspection, masters []session.MasterFiles, vault []VaultFile, days int) (session.Expired, error) {
-	e, err := s.Expire(ctx, x, masters, days)
+	e, err := s.Saver().Expire(ctx, x, masters, days)
 	if err != nil || len(vault) == 0 {
 		return e, err
 	}
@@ -180,7 +180,7 @@ func expire(ctx context.Context, s *session.Session, x etcddb.Inspection, master
 // saveMasters saves the files of every master beside a snapshot, or into a folder. The error is errPartial where
 // some were saved, or none, and all was said.
 func (c Client) saveMasters(ctx context.Context, s *session.Session, path string, asJSON bool) ([]session.MasterFiles, error) {
-	masters, err := s.SaveMasters(ctx, path)
+	masters, err := s.Saver().SaveMasters(ctx, path)
 	if err == nil {
 		err = c.printMasters(masters, asJSON)
 	}

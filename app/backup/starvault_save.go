@@ -30,7 +30,7 @@ func (c Client) saveVault(ctx context.Context, s *session.Session, beside string
 		}
 		return nil
 	}
-	f, node, err := saveVaultFile(ctx, cluster, o.Token, s.StarVaultPath(beside))
+	f, node, err := saveVaultFile(ctx, cluster, o.Token, s.Saver().StarVaultPath(beside))
 	defer c.renewToken(ctx, cluster, o, out) // It comes last, because a token may have a single use left.
 	if err != nil {
 		out.StarVaultMissing, out.StarVaultError = true, msg.Unmarked(c.Console.FormatError(err))
@@ -124,7 +124,7 @@ func saveVaultFile(ctx context.Context, cluster starvault.Cluster, token starvau
 // expireVault deletes old snapshots of the same StarVault as a new one. One that was initialised anew has other CA
 // keys, and the old files may be all that is left of the right ones.
 func expireVault(ctx context.Context, s *session.Session, saved VaultFile, days int) (session.Expired, error) {
-	return s.ExpireStarVault(saved.Path, days, func(path string) bool {
+	return s.Saver().ExpireStarVault(saved.Path, days, func(path string) bool {
 		old, err := readVaultFile(ctx, path)
 		return err == nil && old.Problem == "" && old.IsSameCluster(saved.Snapshot)
 	})

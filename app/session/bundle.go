@@ -37,7 +37,7 @@ func (s *Session) Record(ctx context.Context, f etcdops.Facts, held *engine.Lock
 func (s *Session) readLocal(f etcdops.Facts, v etcdops.Verdict) bundle.Local {
 	loss := s.backups.estimateLoss(f, v)
 	local := bundle.Local{PotentialLoss: loss, Snapshots: loss.Saved, JobWarnings: s.backups.listJobWarnings(f)}
-	attempts := s.localRuns().listRecentAttempts(f.CollectedAt.Add(-workflows.FailureCounts))
+	attempts := s.Runs().listRecentAttempts(f.CollectedAt.Add(-workflows.FailureCounts))
 	if len(attempts) == 0 {
 		return local
 	}

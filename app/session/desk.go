@@ -114,7 +114,7 @@ func (d *Desk) Plan(ctx context.Context, r backend.PlanRequest) (engine.Plan, er
 	defer context.AfterFunc(ctx, d.yieldCheck(r))()
 	if r.Procedure == nodeops.ProcedureRollback {
 		// Another machine may have resumed the run since, or rolled it back.
-		if err := d.Adopt(ctx, d.LookElsewhere(ctx, d.conns.connected(), r.Run), r.Run, false); err != nil {
+		if err := d.Runs().Adopt(ctx, d.Runs().LookElsewhere(ctx, d.conns.connected(), r.Run), r.Run, false); err != nil {
 			return engine.Plan{}, err
 		}
 		return d.PlanRollback(ctx, r.Run)
@@ -189,9 +189,9 @@ func (d *Desk) began(run *engine.Run, plan engine.Plan) backend.Run {
 func (d *Desk) Unfinished(ctx context.Context) ([]engine.RunInfo, error) {
 	var elsewhere Elsewhere
 	if nodes := d.conns.connected(); len(nodes) > 0 {
-		elsewhere = d.LookElsewhere(ctx, nodes, "")
+		elsewhere = d.Runs().LookElsewhere(ctx, nodes, "")
 	}
-	return elsewhere.ListUnfinished(d.Session), nil
+	return d.Runs().ListUnfinished(elsewhere), nil
 }
 
 // Watch implements backend.Backend.
@@ -205,7 +205,7 @@ func (d *Desk) Watch(ctx context.Context, id string) (backend.Run, engine.Plan, 
 		return nil, engine.Plan{}, msg.Error{Msg: msg.M("runs.not-underway", "run", id)}
 	}
 	watching, leave := context.WithCancel(context.WithoutCancel(ctx))
-	run, plan, err := d.Follow(watching, runs[i], func(error) {})
+	run, plan, err := d.Runs().Follow(watching, runs[i], func(error) {})
 	if err != nil {
 		leave()
 		return nil, plan, err
@@ -224,13 +224,13 @@ func (d *Desk) TakeOver(seen *engine.LockedError) { d.over.Store(seen.Token != "
 func (d *Desk) ResumeRun(ctx context.Context, id string) (backend.Run, engine.Plan, error) {
 	approval := engine.Approval{TakeOver: d.over.Swap(false)}
 	if nodes := d.conns.connected(); len(nodes) > 0 {
-		if err := d.Adopt(ctx, d.LookElsewhere(ctx, nodes, id), id, approval.TakeOver); err != nil {
+		if err := d.Runs().Adopt(ctx, d.Runs().LookElsewhere(ctx, nodes, id), id, approval.TakeOver); err != nil {
 			return nil, engine.Plan{}, err
 		}
 	}
-	stored, _, err := d.Load(id)
+	stored, _, err := d.Runs().Load(id)
 	if err == nil {
-		err = d.Ours(stored)
+		err = d.Runs().Ours(stored)
 	}
 	if err != nil {
 		return nil, stored, err
@@ -254,7 +254,7 @@ func (d *Desk) Report(ctx context.Context, run backend.Run) (report.Summary, err
 	if _, known := engine.JournalSize(d.Dirs.Runs(), run.ID()); !known || watched { // whoever runs it writes its report
 		return d.reportOf(ctx, filepath.Join(d.Dirs.Runs(), run.ID()), run, plan)
 	}
-	r, err := d.writeReport(ctx, run.ID(), true)
+	r, err := d.reporter().writeReport(ctx, run.ID(), true)
 	if err == nil {
 		d.mu.Lock()
 		defer d.mu.Unlock()

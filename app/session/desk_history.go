@@ -19,7 +19,7 @@ func (d *Desk) ListRuns(ctx context.Context, askNodes bool) runhistory.History {
 	var onNodes Elsewhere
 	if askNodes {
 		connected := d.conns.connected()
-		onNodes = d.LookElsewhere(ctx, connected, "")
+		onNodes = d.Runs().LookElsewhere(ctx, connected, "")
 		for _, n := range d.cluster.Nodes {
 			if onNodes.Failed[n.Name] != nil || !slices.ContainsFunc(connected, func(c remote.Node) bool { return c.Name == n.Name }) {
 				history.Unasked = append(history.Unasked, n.Name)
@@ -67,7 +67,7 @@ func (d *Desk) readStoredRun(run *runhistory.Run) {
 		run.Unreadable = err
 		return
 	}
-	run.Mismatch = d.Ours(plan)
+	run.Mismatch = d.Runs().Ours(plan)
 	if !events[0].Taken {
 		run.User = runhistory.FindOwner(run.Dir)
 	}

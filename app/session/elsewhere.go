@@ -16,7 +16,6 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/download"
-	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/engine/onnodes"
 )
@@ -39,11 +38,7 @@ type Elsewhere struct {
 // LookElsewhere asks the given nodes for runs that this machine does not have,
 // or has less of, and for who holds the cluster. only is a run to ask for;
 // empty: the unfinished ones.
-func (s *Session) LookElsewhere(ctx context.Context, nodes []remote.Node, only string) Elsewhere {
-	return s.replicas().findRuns(ctx, nodes, only)
-}
-
-func (r replicas) findRuns(ctx context.Context, nodes []remote.Node, only string) Elsewhere {
+func (r RunStore) LookElsewhere(ctx context.Context, nodes []remote.Node, only string) Elsewhere {
 	h := Elsewhere{Found: map[string]engine.Found{}, Bad: map[string]error{}, closed: map[string]bool{}}
 	listed, failed := r.list(ctx, nodes)
 	h.Failed = failed
@@ -53,7 +48,7 @@ func (r replicas) findRuns(ctx context.Context, nodes []remote.Node, only string
 	}
 	h.Holder, _ = r.newLease(asked, false).Holder(ctx)
 	if h.Holder != nil && h.Holder.Ours {
-		_, isAlive := engine.LocalLease{Dir: r.dir}.Holder(r.cluster.Name) // It proves at once what a heartbeat shows in 30s.
+		_, isAlive := engine.LocalLease{Dir: r.dirs.Runs()}.Holder(r.cluster.Name) // It proves at once what a heartbeat shows in 30s.
 		h.Holder.Stale = !isAlive
 	}
 	byRun := groupByRun(asked, listed)
@@ -79,7 +74,7 @@ func (r replicas) findRuns(ctx context.Context, nodes []remote.Node, only string
 
 // addRollbacks adds the other machines' rollbacks of the named run, or of the unfinished ones. A run's own journal does
 // not say that it was rolled back, so it would be offered for a resume.
-func (r replicas) addRollbacks(ctx context.Context, h Elsewhere, byRun map[string][]copyAt, only string) {
+func (r RunStore) addRollbacks(ctx context.Context, h Elsewhere, byRun map[string][]copyAt, only string) {
 	ids := slices.DeleteFunc(slices.Sorted(maps.Keys(byRun)), func(id string) bool {
 		_, fetched := h.Found[id]
 		return fetched || !isOf(id, nodeops.ProcedureRollback) || !r.wanted(id, byRun[id], true)
@@ -87,7 +82,7 @@ func (r replicas) addRollbacks(ctx context.Context, h Elsewhere, byRun map[strin
 	if len(ids) == 0 {
 		return
 	}
-	local, _ := engine.Runs(r.dir) // What cannot be read cannot be resumed.
+	local, _ := engine.Runs(r.dirs.Runs()) // What cannot be read cannot be resumed.
 	open := map[string]bool{}
 	for _, run := range h.Merge(local) {
 		if run.ID == only || only == "" && run.Resumable && run.Cluster == r.cluster.Name {
@@ -110,9 +105,9 @@ func (r replicas) addRollbacks(ctx context.Context, h Elsewhere, byRun map[strin
 
 // wanted: a run that is unknown here and not done (or asked for by its name), or
 // of which the nodes know more than this machine.
-func (r replicas) wanted(id string, at []copyAt, named bool) bool {
+func (r RunStore) wanted(id string, at []copyAt, named bool) bool {
 	longest := slices.MaxFunc(at, func(a, b copyAt) int { return int(a.JournalBytes - b.JournalBytes) })
-	size, known := engine.JournalSize(r.dir, id)
+	size, known := engine.JournalSize(r.dirs.Runs(), id)
 	if known {
 		return longest.JournalBytes > size
 	}
@@ -146,21 +141,16 @@ func (h Elsewhere) Merge(runs []engine.RunInfo) []engine.RunInfo {
 	return all
 }
 
-// ListUnfinished returns the runs, here or on the nodes, that are under way or still worth a resume.
-func (h Elsewhere) ListUnfinished(s *Session) []engine.RunInfo {
-	return Underway(h.Merge(s.Resumable()))
-}
-
 // Adopt puts a run that the nodes know better than this machine among those of
 // this machine, unless it was rolled back. Somebody else who is at it is named before anything is written.
-func (s *Session) Adopt(ctx context.Context, h Elsewhere, id string, takeOver bool) error {
+func (r RunStore) Adopt(ctx context.Context, h Elsewhere, id string, takeOver bool) error {
 	if err := h.checkNotUndone(id, takeOver); err != nil {
 		return err
 	}
-	return s.adoptRun(ctx, h, id, takeOver)
+	return r.adoptRun(ctx, h, id, takeOver)
 }
 
-func (s *Session) adoptRun(ctx context.Context, h Elsewhere, id string, takeOver bool) error {
+func (r RunStore) adoptRun(ctx context.Context, h Elsewhere, id string, takeOver bool) error {
 	f, ok := h.Found[id]
 	if !ok {
 		return nil
@@ -168,7 +158,7 @@ func (s *Session) adoptRun(ctx context.Context, h Elsewhere, id string, takeOver
 	if held := h.Holder; held != nil && !held.Ours && (!held.Stale || !takeOver) {
 		return fmt.Errorf("run %s: %w", id, held)
 	}
-	if err := engine.Adopt(ctx, s.Dirs.Runs(), f); err != nil {
+	if err := engine.Adopt(ctx, r.dirs.Runs(), f); err != nil {
 		return fmt.Errorf("taking run %s from the nodes: %w", id, err)
 	}
 	return nil
@@ -192,20 +182,10 @@ func (h Elsewhere) checkNotUndone(id string, takeOver bool) error {
 // copiesPatience bounds asking the nodes which runs they have copies of.
 const copiesPatience = 10 * time.Second
 
-// replicas reads what the nodes know of a cluster's runs: the copies of their plans and journals, and the lease.
-type replicas struct {
-	conns   *connections
-	cluster inventory.Cluster
-	// dir has this machine's runs.
-	dir string
-}
-
-func (s *Session) replicas() replicas { return replicas{s.conns, s.cluster, s.Dirs.Runs()} }
-
 // newLease returns the cluster's lease, on which only some nodes have a say.
-func (r replicas) newLease(voters []remote.Node, takeOver bool) engine.NodeLease {
+func (r RunStore) newLease(voters []remote.Node, takeOver bool) engine.NodeLease {
 	l := engine.NodeLease{
-		Local:  engine.LocalLease{Dir: r.dir},
+		Local:  engine.LocalLease{Dir: r.dirs.Runs()},
 		Keeper: onnodes.Leases{Conns: r.conns, Nodes: r.cluster.Nodes}, TakeOver: takeOver,
 	}
 	for _, n := range voters {
@@ -216,7 +196,7 @@ func (r replicas) newLease(voters []remote.Node, takeOver bool) engine.NodeLease
 
 // list asks the given nodes at once which runs they have copies of; an error
 // a node that cannot be asked.
-func (r replicas) list(ctx context.Context, nodes []remote.Node) (found map[string][]onnodes.Mirrored, failed map[string]error) {
+func (r RunStore) list(ctx context.Context, nodes []remote.Node) (found map[string][]onnodes.Mirrored, failed map[string]error) {
 	found, failed = map[string][]onnodes.Mirrored{}, map[string]error{}
 	ctx, cancel := context.WithTimeout(ctx, copiesPatience)
 	defer cancel()
@@ -241,7 +221,7 @@ func (r replicas) list(ctx context.Context, nodes []remote.Node) (found map[stri
 // addRunDirs adds to facts the run folders that were made on the nodes after
 // these were looked at: those with the copies of the plan's runs. A node that was silent then is
 // not waited for once more.
-func (r replicas) addRunDirs(ctx context.Context, f etcdops.Facts, plan engine.Plan) etcdops.Facts {
+func (r RunStore) addRunDirs(ctx context.Context, f etcdops.Facts, plan engine.Plan) etcdops.Facts {
 	found, _ := r.list(ctx, slices.DeleteFunc(slices.Clone(r.cluster.Nodes), func(node remote.Node) bool {
 		n, looked := f.NodeByName(node.Name)
 		return looked && !n.Reachable
@@ -277,7 +257,7 @@ func groupByRun(nodes []remote.Node, listed map[string][]onnodes.Mirrored) map[s
 }
 
 // fetch reads a run's copies from its nodes and finds the newest. It refuses a run of another cluster.
-func (r replicas) fetch(ctx context.Context, id string, at []copyAt) (engine.Found, error) {
+func (r RunStore) fetch(ctx context.Context, id string, at []copyAt) (engine.Found, error) {
 	copies := make([]engine.Copy, len(at))
 	for i, err := range remote.Each(at, func(i int, c copyAt) error {
 		copies[i].Node = c.node.Name
@@ -290,7 +270,7 @@ func (r replicas) fetch(ctx context.Context, id string, at []copyAt) (engine.Fou
 			copies[i].Plan, copies[i].Journal = nil, nil
 		}
 	}
-	found, err := engine.Newest(r.dir, id, copies)
+	found, err := engine.Newest(r.dirs.Runs(), id, copies)
 	if err != nil {
 		return found, err
 	}
@@ -300,7 +280,7 @@ func (r replicas) fetch(ctx context.Context, id string, at []copyAt) (engine.Fou
 var errCopyTooLarge = errors.New("the copy is too large")
 
 // fetchFile returns one byte more than a copy may have if the file is too large, so that engine.Newest says so.
-func (r replicas) fetchFile(ctx context.Context, c copyAt, file string) ([]byte, error) {
+func (r RunStore) fetchFile(ctx context.Context, c copyAt, file string) ([]byte, error) {
 	const limit = engine.MaxCopy + 1
 	cmd, err := onnodes.Place{Node: c.node}.MirrorFetch(c.Tag, c.Run, file, limit)
 	if err != nil {
@@ -332,4 +312,9 @@ func mayFollow(id, other string) bool {
 	began, err := parse(id)
 	otherBegan, otherErr := parse(other)
 	return id != other && (err != nil || otherErr != nil || otherBegan.Sub(began) < 24*time.Hour)
+}
+
+// ListUnfinished returns the runs, here or on the nodes, that are under way or still worth a resume.
+func (r RunStore) ListUnfinished(h Elsewhere) []engine.RunInfo {
+	return Underway(h.Merge(r.Resumable()))
 }

@@ -29,19 +29,9 @@ type Expired struct {
 // Expire deletes, beside a snapshot that Save has just named and found sound, those that a window of so many days
 // does not need (walarchive.ListUnneeded), and the archives of masters that are older, have no snapshot any more, and have
 // a successor among the new ones. It touches only files that Save and SaveMasters have named, for this cluster.
-func (s *Session) Expire(ctx context.Context, x etcddb.Inspection, masters []MasterFiles, days int) (e Expired, err error) {
-	return expireBackups(ctx, s.cluster.Name, x, masters, days)
-}
-
-// ExpireStarVault deletes the StarVault snapshots beside a new one that are older by more than so many days and whose
-// etcd snapshot is gone, so it follows Expire. Those that isSuperseded rejects are kept.
-func (s *Session) ExpireStarVault(saved string, days int, isSuperseded func(path string) bool) (e Expired, err error) {
-	return expireStarVault(s.cluster.Name, saved, days, isSuperseded)
-}
-
-func expireBackups(ctx context.Context, cluster string, x etcddb.Inspection, masters []MasterFiles, days int) (e Expired, err error) {
+func (s Saver) Expire(ctx context.Context, x etcddb.Inspection, masters []MasterFiles, days int) (e Expired, err error) {
 	dir, _ := filepath.Split(x.Path)
-	now, snapshots, err := listBeside(x.Path, fullbackup.SnapshotPrefix+cluster)
+	now, snapshots, err := listBeside(x.Path, fullbackup.SnapshotPrefix+s.cluster)
 	if err != nil {
 		return e, err
 	}
@@ -53,7 +43,7 @@ func expireBackups(ctx context.Context, cluster string, x etcddb.Inspection, mas
 			Read: sync.OnceValues(func() (etcddb.Copy, bool) { return readIfSame(ctx, file.path, x) }),
 		})
 	}
-	for _, b := range slices.Backward(walarchive.ListUnneeded(dir, FileName(cluster), now, days, backups)) {
+	for _, b := range slices.Backward(walarchive.ListUnneeded(dir, FileName(s.cluster), now, days, backups)) {
 		switch _, ours := b.Read(); {
 		case ctx.Err() != nil:
 			return e, ctx.Err()
@@ -73,7 +63,7 @@ func expireBackups(ctx context.Context, cluster string, x etcddb.Inspection, mas
 	for _, m := range masters {
 		renewed[FileName(m.Node)] = m.Path != ""
 	}
-	archives, err := listSaved(dir, compileName(fullbackup.ArchivePrefix+cluster, `_(.+)`, fullbackup.ArchiveSuffix))
+	archives, err := listSaved(dir, compileName(fullbackup.ArchivePrefix+s.cluster, `_(.+)`, fullbackup.ArchiveSuffix))
 	for _, file := range archives {
 		if file.at.Before(now.AddDate(0, 0, -days)) && !left[file.at] && renewed[file.node] {
 			if err := e.remove(file.path); err != nil {
@@ -84,8 +74,10 @@ func expireBackups(ctx context.Context, cluster string, x etcddb.Inspection, mas
 	return e, err
 }
 
-func expireStarVault(cluster, saved string, days int, isSuperseded func(path string) bool) (e Expired, err error) {
-	now, files, err := listBeside(saved, starVaultPrefix+cluster)
+// ExpireStarVault deletes the StarVault snapshots beside a new one that are older by more than so many days and whose
+// etcd snapshot is gone, so it follows Expire. Those that isSuperseded rejects are kept.
+func (s Saver) ExpireStarVault(saved string, days int, isSuperseded func(path string) bool) (e Expired, err error) {
+	now, files, err := listBeside(saved, starVaultPrefix+s.cluster)
 	for _, file := range files {
 		dir, name := filepath.Split(file.path)
 		switch {

@@ -134,15 +134,15 @@ func (d StateDir) findUses(path string) (needed, used bool) {
 	return needed, used
 }
 
-// cleanIntermediates must not fail what it follows. The next session tries again.
-func (s *Session) cleanIntermediates() {
-	if s.Dirs == "" {
+// clean must not fail what it follows. The next session tries again.
+func (m *Intermediates) clean() {
+	if m.options.Dirs == "" {
 		return
 	}
-	scratch.Sweep(s.Dirs.Saved())
+	scratch.Sweep(m.options.Dirs.Saved())
 	scratch.Sweep(os.TempDir())
-	if err := s.Dirs.expireIntermediates(time.Now()); err != nil && s.Log != nil {
-		s.Log.Warn("delete intermediate files", "error", err.Error())
+	if err := m.options.Dirs.expireIntermediates(time.Now()); err != nil && m.options.Log != nil {
+		m.options.Log.Warn("delete intermediate files", "error", err.Error())
 	}
 }
 

@@ -20,45 +20,37 @@ import (
 	"github.com/novatui/novatui/workflows/report"
 )
 
-// localRuns reads the runs of a cluster that this machine has stored. It needs no connection.
-type localRuns struct {
-	dirs    StateDir
-	cluster inventory.Cluster
-}
-
-func (s *Session) localRuns() localRuns { return localRuns{s.Dirs, s.cluster} }
-
 // Ours refuses a plan or a run of another cluster than the one that the
 // cluster file describes. The name alone does not decide: labs come and go under
 // one name, and what a plan says of their nodes' folders is true of one only. Machines that the
 // plan takes for gone may have left the file since.
-func (s *Session) Ours(plan engine.Plan) error { return checkOurs(s.cluster, plan) }
+func (r RunStore) Ours(plan engine.Plan) error { return checkOurs(r.cluster, plan) }
 
 // Load reads a run of this machine.
-func (s *Session) Load(id string) (engine.Plan, engine.State, error) { return s.Dirs.loadRun(id) }
+func (r RunStore) Load(id string) (engine.Plan, engine.State, error) { return r.dirs.loadRun(id) }
 
 // Resumable lists the runs of this cluster that are under way on this machine or can be resumed, newest first.
-func (s *Session) Resumable() []engine.RunInfo {
-	return s.localRuns().keepOurs(listUnfinished(s.Dirs.Runs()), func(r engine.RunInfo) bool { return r.Resumable || r.Active })
+func (r RunStore) Resumable() []engine.RunInfo {
+	return r.keepOurs(listUnfinished(r.dirs.Runs()), func(run engine.RunInfo) bool { return run.Resumable || run.Active })
 }
 
 // Unreported reports whether a run of this machine ended well and has no report:
 // the program died between the last proof and the report, and nobody was told.
-func (s *Session) Unreported(id string) bool {
-	_, state, err := s.Dirs.loadRun(id)
-	if err != nil || state.Outcome != engine.OutcomeDone || engine.CheckUndone(s.Dirs.Runs(), id) != nil {
+func (r RunStore) Unreported(id string) bool {
+	_, state, err := r.dirs.loadRun(id)
+	if err != nil || state.Outcome != engine.OutcomeDone || engine.CheckUndone(r.dirs.Runs(), id) != nil {
 		return false
 	}
-	_, err = report.Stored(filepath.Join(s.Dirs.Runs(), id), state.Ended)
+	_, err = report.Stored(filepath.Join(r.dirs.Runs(), id), state.Ended)
 	return errors.Is(err, fs.ErrNotExist)
 }
 
 // LastUnreported is the newest run of this cluster, when it is one that nobody was told
 // the end of.
-func (s *Session) LastUnreported() []engine.RunInfo {
-	all, _ := engine.Runs(s.Dirs.Runs())
-	runs := s.localRuns().keepOurs(all, func(engine.RunInfo) bool { return true })
-	if len(runs) == 0 || runs[0].Active || !s.Unreported(runs[0].ID) {
+func (r RunStore) LastUnreported() []engine.RunInfo {
+	all, _ := engine.Runs(r.dirs.Runs())
+	runs := r.keepOurs(all, func(engine.RunInfo) bool { return true })
+	if len(runs) == 0 || runs[0].Active || !r.Unreported(runs[0].ID) {
 		return nil
 	}
 	return runs[:1]
@@ -142,25 +134,25 @@ func listUnfinished(dir string) []engine.RunInfo {
 }
 
 // keepOurs returns the wanted runs that belong to this cluster.
-func (l localRuns) keepOurs(runs []engine.RunInfo, wanted func(engine.RunInfo) bool) []engine.RunInfo {
-	return slices.DeleteFunc(runs, func(r engine.RunInfo) bool {
-		if !wanted(r) {
+func (r RunStore) keepOurs(runs []engine.RunInfo, wanted func(engine.RunInfo) bool) []engine.RunInfo {
+	return slices.DeleteFunc(runs, func(run engine.RunInfo) bool {
+		if !wanted(run) {
 			return true
 		}
-		plan, _, err := l.dirs.loadRun(r.ID)
-		return err != nil || checkOurs(l.cluster, plan) != nil
+		plan, _, err := r.dirs.loadRun(run.ID)
+		return err != nil || checkOurs(r.cluster, plan) != nil
 	})
 }
 
 // loadAttempts returns the wanted runs that belong to this cluster, with their plans.
-func (l localRuns) loadAttempts(runs []engine.RunInfo, wanted func(engine.RunInfo) bool) (attempts []workflows.Attempt) {
+func (r RunStore) loadAttempts(runs []engine.RunInfo, wanted func(engine.RunInfo) bool) (attempts []workflows.Attempt) {
 	for _, run := range runs {
 		if !wanted(run) {
 			continue
 		}
-		plan, state, err := l.dirs.loadRun(run.ID)
+		plan, state, err := r.dirs.loadRun(run.ID)
 		opened, openErr := workflows.Open(plan)
-		if err == nil && openErr == nil && checkOurs(l.cluster, plan) == nil {
+		if err == nil && openErr == nil && checkOurs(r.cluster, plan) == nil {
 			attempts = append(attempts, workflows.Attempt{Plan: opened, State: state})
 		}
 	}
@@ -169,19 +161,19 @@ func (l localRuns) loadAttempts(runs []engine.RunInfo, wanted func(engine.RunInf
 
 // listRecentAttempts returns the runs that have ended since a time, newest first. If all of them ended well, there is
 // no failure to learn from, and it returns none.
-func (l localRuns) listRecentAttempts(since time.Time) []workflows.Attempt {
+func (r RunStore) listRecentAttempts(since time.Time) []workflows.Attempt {
 	isRecent := func(_ string, last engine.Event) bool { return !last.Time.Before(since) }
 	hasFailed := func(id string, last engine.Event) bool { return isRecent(id, last) && last.Type != engine.RunDone }
-	if len(engine.SelectRuns(l.dirs.Runs(), hasFailed)) == 0 {
+	if len(engine.SelectRuns(r.dirs.Runs(), hasFailed)) == 0 {
 		return nil
 	}
-	return l.loadAttempts(engine.SelectRuns(l.dirs.Runs(), isRecent), func(r engine.RunInfo) bool { return !r.Active && !r.Ended.Before(since) })
+	return r.loadAttempts(engine.SelectRuns(r.dirs.Runs(), isRecent), func(run engine.RunInfo) bool { return !run.Active && !run.Ended.Before(since) })
 }
 
 // listFailedSources returns the sources that etcd found corrupt in the runs.
-func (l localRuns) listFailedSources() (failed []etcdops.FailedSource) {
-	hasFailed := func(r engine.RunInfo) bool { return r.Outcome != engine.OutcomeDone && !r.Active }
-	for _, a := range l.loadAttempts(listUnfinished(l.dirs.Runs()), hasFailed) {
+func (r RunStore) listFailedSources() (failed []etcdops.FailedSource) {
+	hasFailed := func(run engine.RunInfo) bool { return run.Outcome != engine.OutcomeDone && !run.Active }
+	for _, a := range r.loadAttempts(listUnfinished(r.dirs.Runs()), hasFailed) {
 		failed = append(failed, a.Plan.FailedSources(a.State)...)
 	}
 	return failed

@@ -54,7 +54,7 @@ func TestUnfinishedRunsAreFoundByTheirLastEvent(t *testing.T) {
 	desk := openStoredRuns(t, "0df1983a")
 	dir := desk.Dirs.Runs()
 	runs, _ := engine.Runs(dir)
-	if got := listUnfinished(dir); len(got) > 0 || desk.localRuns().listRecentAttempts(time.Time{}) != nil {
+	if got := listUnfinished(dir); len(got) > 0 || desk.Runs().listRecentAttempts(time.Time{}) != nil {
 		t.Errorf("runs that ended well were read: %v", got)
 	}
 	file := filepath.Join(runs[0].Dir, "journal.jsonl")
@@ -65,7 +65,7 @@ func TestUnfinishedRunsAreFoundByTheirLastEvent(t *testing.T) {
 		testkit.Must(t, os.WriteFile(file, journal[:size], 0o600))
 		all, _ := engine.Runs(dir)
 		want := slices.DeleteFunc(all, func(r engine.RunInfo) bool { return !r.Resumable })
-		if got := desk.Resumable(); len(want) != 1 || !reflect.DeepEqual(got, want) {
+		if got := desk.Runs().Resumable(); len(want) != 1 || !reflect.DeepEqual(got, want) {
 			t.Errorf("with %d of %d bytes: got %+v, want %+v", size, len(journal), got, want)
 		}
 	}

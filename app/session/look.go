@@ -51,7 +51,7 @@ func (s *Session) Diagnose(ctx context.Context) (etcdops.Facts, etcdops.Verdict,
 	if err != nil {
 		return f, v, err
 	}
-	if ended := s.findEndedHolders(ctx, f, v); !slices.Equal(ended, f.EndedHolders) {
+	if ended := s.Runs().findEndedHolders(ctx, f, v); !slices.Equal(ended, f.EndedHolders) {
 		s.prober.endedHolders.Store(&ended)
 		f, err = s.prober.keep(f, nil)
 		f, v = s.prober.judgeKept(f)

@@ -36,7 +36,7 @@ func TestReportDoesNotRestOnAProbeThatWasCutOff(t *testing.T) {
 	defer s.Close()
 	for probeErr, isKept := range map[string]bool{"": true, "connection lost": false} {
 		last := etcdops.Facts{CollectedAt: time.Now().Add(-time.Second), Nodes: []nodeops.NodeFacts{{Node: "a", Reachable: true, Error: probeErr}}}
-		after := s.lookAfterRun(t.Context(), engine.Plan{}, func(context.Context) (etcdops.Facts, etcdops.Verdict, error) {
+		after := s.reporter().lookAfterRun(t.Context(), engine.Plan{}, func(context.Context) (etcdops.Facts, etcdops.Verdict, error) {
 			return last, etcdops.Verdict{}, nil
 		})
 		if !after.Known || after.Facts.CollectedAt.Equal(last.CollectedAt) != isKept {

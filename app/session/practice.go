@@ -28,8 +28,8 @@ func (s *Session) OnNode(ctx context.Context, h nodeops.Host, do nodeops.OnNode)
 
 // Practised finds the run that has prepared this cluster for its last drill, whichever machine began it, and brings
 // what the nodes know of it here. It is empty where there was none.
-func (s *Session) Practised(ctx context.Context) (string, error) {
-	found, failed := s.replicas().list(ctx, s.cluster.Nodes)
+func (r RunStore) Practised(ctx context.Context) (string, error) {
+	found, failed := r.list(ctx, r.cluster.Nodes)
 	if len(found) == 0 {
 		var errs []error
 		for node, err := range failed {
@@ -37,7 +37,7 @@ func (s *Session) Practised(ctx context.Context) (string, error) {
 		}
 		return "", errors.Join(errs...)
 	}
-	ids := slices.Sorted(maps.Keys(groupByRun(s.cluster.Nodes, found))) // they begin with a time
+	ids := slices.Sorted(maps.Keys(groupByRun(r.cluster.Nodes, found))) // they begin with a time
 	last := -1
 	for i, id := range ids {
 		if isOf(id, nodeops.ProcedurePractice) {
@@ -51,7 +51,7 @@ func (s *Session) Practised(ctx context.Context) (string, error) {
 		if i > 0 && !isOf(id, nodeops.ProcedureRollback) {
 			continue
 		}
-		if err := s.adoptRun(ctx, s.LookElsewhere(ctx, s.cluster.Nodes, id), id, true); err != nil {
+		if err := r.adoptRun(ctx, r.LookElsewhere(ctx, r.cluster.Nodes, id), id, true); err != nil {
 			return "", err
 		}
 	}

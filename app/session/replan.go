@@ -21,7 +21,7 @@ func (s *Session) replanIfContended(ctx context.Context, plan engine.Plan, overr
 	if err != nil {
 		return plan, err //nolint:wrapcheck // it names what cannot be read
 	}
-	if s.replicas().isIdleSince(ctx, opened.Before.Facts) {
+	if s.Runs().isIdleSince(ctx, opened.Before.Facts) {
 		return plan, nil
 	}
 	if err := s.checkUndoneAsPlanned(ctx, plan, opened.Before.Facts); err != nil {
@@ -35,7 +35,7 @@ func (s *Session) checkUndoneAsPlanned(ctx context.Context, plan engine.Plan, f 
 	if plan.Undoes == "" {
 		return nil
 	}
-	h := s.LookElsewhere(ctx, s.replicas().listReachable(f), plan.Undoes)
+	h := s.Runs().LookElsewhere(ctx, s.Runs().listReachable(f), plan.Undoes)
 	if h.Found[plan.Undoes].Info.Events > plan.UndoesSeq {
 		return fmt.Errorf("%w: %w", engine.ErrPlanStale, msg.Error{Msg: msg.M("rollback.advanced", "run", plan.Undoes)})
 	}
@@ -43,7 +43,7 @@ func (s *Session) checkUndoneAsPlanned(ctx context.Context, plan engine.Plan, f 
 }
 
 // isIdleSince reports whether every node that the facts have reached says that no run has written to it since then.
-func (r replicas) isIdleSince(ctx context.Context, f etcdops.Facts) bool {
+func (r RunStore) isIdleSince(ctx context.Context, f etcdops.Facts) bool {
 	ctx, cancel := context.WithTimeout(ctx, copiesPatience)
 	defer cancel()
 	nodes := r.listReachable(f)
@@ -57,7 +57,7 @@ func (r replicas) isIdleSince(ctx context.Context, f etcdops.Facts) bool {
 }
 
 // listReachable returns the nodes that the facts have reached, so that the others are not waited for again.
-func (r replicas) listReachable(f etcdops.Facts) []remote.Node {
+func (r RunStore) listReachable(f etcdops.Facts) []remote.Node {
 	return slices.DeleteFunc(slices.Clone(r.cluster.Nodes), func(n remote.Node) bool {
 		seen, _ := f.NodeByName(n.Name)
 		return !seen.Reachable

@@ -113,7 +113,7 @@ func (l *restoreLog) readReplicas(ctx context.Context, f etcdops.Facts, local []
 	isUnknown := func(dir string) bool {
 		return !slices.ContainsFunc(local, func(id string) bool { return strings.HasPrefix(id, path.Base(dir)) })
 	}
-	r := l.session.replicas()
+	r := l.session.Runs()
 	nodes := slices.DeleteFunc(slices.Clone(r.cluster.Nodes), func(node remote.Node) bool {
 		n, _ := f.NodeByName(node.Name)
 		return !n.Reachable || !slices.ContainsFunc(n.Runs, isUnknown)

@@ -58,14 +58,14 @@ type Options struct {
 // a caller may set an option later, and Join adds nodes.
 type Session struct {
 	Options
+	Intermediates Intermediates
+
 	cluster   inventory.Cluster
 	conns     *connections
 	agent     agentClient
 	backups   *localBackups
 	collector *collect.Collector
 	prober    *prober
-	// streams are the piped snapshots that end with the session.
-	streams []string
 }
 
 var (
@@ -76,6 +76,7 @@ var (
 // New makes a session. Connections are made when they are first needed.
 func New(cluster inventory.Cluster, o Options) *Session {
 	s := &Session{Options: o, cluster: cluster}
+	s.Intermediates.options = &s.Options
 	s.conns = newConnections(&s.Options, &s.cluster)
 	s.agent = agentClient{s.conns, collect.NewNodePrograms(newAgents(o.SSH.Warn))}
 	s.backups = &localBackups{options: &s.Options, cluster: &s.cluster}
@@ -89,7 +90,7 @@ func (s *Session) collects() {
 	s.collector = s.prober.newCollector(s.cluster, looking{s.conns})
 	s.collector.UseStarVault(s.cluster.StarVault.Address, s.cluster.StarVault.CAFile)
 	s.collector.PassOver(s.PassOver)
-	s.collector.UseFailures(func() []etcdops.FailedSource { return s.localRuns().listFailedSources() })
+	s.collector.UseFailures(func() []etcdops.FailedSource { return s.Runs().listFailedSources() })
 	restores := &restoreLog{session: s}
 	s.collector.UseRestores(restores.list)
 	s.prober.listStops = restores.listStops
@@ -102,8 +103,8 @@ func (s *Session) Inventory() inventory.Cluster { return s.cluster }
 
 // Close ends every connection, and deletes the intermediate files that nothing needs.
 func (s *Session) Close() {
-	s.discardStreams()
-	s.cleanIntermediates()
+	s.Intermediates.discardStreams()
+	s.Intermediates.clean()
 	_ = s.collector.Close() // Nothing depends on how a connection ends that is no longer needed.
 	s.conns.close()
 }

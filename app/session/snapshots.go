@@ -22,15 +22,30 @@ import (
 	"github.com/novatui/novatui/remote"
 )
 
+// Saver saves a cluster's snapshots and the archives of its masters on this machine, and deletes the old ones.
+type Saver struct {
+	cluster   string // its name
+	dirs      StateDir
+	conns     *connections
+	prober    *prober
+	collector *collect.Collector
+	backups   *localBackups
+}
+
+// Saver returns the saver for the nodes that there are now.
+func (s *Session) Saver() Saver {
+	return Saver{s.cluster.Name, s.Dirs, s.conns, s.prober, s.collector, s.backups}
+}
+
 // Save writes a snapshot of the living cluster to a new file here; where the path is a folder, or empty, to one in it. It
 // gets its name only when it was read to its end and found to be sound, and of the Kubernetes that is served.
 // It refuses an etcd without the cluster's objects.
-func (s *Session) Save(ctx context.Context, path string) (from string, x etcddb.Inspection, err error) {
+func (s Saver) Save(ctx context.Context, path string) (from string, x etcddb.Inspection, err error) {
 	return s.save(ctx, path, false)
 }
 
 // SaveEvenEmpty is Save for an etcd without the cluster's objects too. Such a file has etcddb.ProblemNoObjects.
-func (s *Session) SaveEvenEmpty(ctx context.Context, path string) (from string, x etcddb.Inspection, err error) {
+func (s Saver) SaveEvenEmpty(ctx context.Context, path string) (from string, x etcddb.Inspection, err error) {
 	return s.save(ctx, path, true)
 }
 
@@ -40,7 +55,7 @@ func (s *Session) LacksObjects(ctx context.Context, c etcddb.Copy) (bool, error)
 	return facts.LacksObjects(c), err
 }
 
-func (s *Session) save(ctx context.Context, path string, allowEmpty bool) (from string, x etcddb.Inspection, err error) {
+func (s Saver) save(ctx context.Context, path string, allowEmpty bool) (from string, x etcddb.Inspection, err error) {
 	facts, verdict, err := s.prober.lastFacts(ctx)
 	if err != nil {
 		return "", x, err
@@ -54,10 +69,10 @@ func (s *Session) save(ctx context.Context, path string, allowEmpty bool) (from 
 }
 
 // saveSnapshot has write fill a new file with the snapshot of a node, and verifies and remembers that.
-func (s *Session) saveSnapshot(ctx context.Context, facts etcdops.Facts, verdict etcdops.Verdict, path string, allowEmpty bool,
+func (s Saver) saveSnapshot(ctx context.Context, facts etcdops.Facts, verdict etcdops.Verdict, path string, allowEmpty bool,
 	write func(io.Writer) (collect.SnapshotOrigin, error),
 ) (x etcddb.Inspection, err error) {
-	path = nameSnapshot(s.cluster.Name, path)
+	path = nameSnapshot(s.cluster, path)
 	empty := verdict.Kubernetes.Data == etcdops.DataEmpty
 	refusal := msg.WithHint(msg.Error{Msg: msg.M("copies.save-empty")}, msg.M("copies.save-empty.hint"))
 	if empty && !allowEmpty {
@@ -111,8 +126,8 @@ func nameSnapshot(cluster, path string) string {
 const starVaultPrefix = "starvault_snapshot_"
 
 // StarVaultPath returns where StarVault's snapshot goes: beside a snapshot that Save has named, or into a directory.
-func (s *Session) StarVaultPath(snapshot string) string {
-	dir, name := filepath.Split(nameSnapshot(s.cluster.Name, snapshot))
+func (s Saver) StarVaultPath(snapshot string) string {
+	dir, name := filepath.Split(nameSnapshot(s.cluster, snapshot))
 	return filepath.Join(dir, starVaultPrefix+strings.TrimPrefix(name, fullbackup.SnapshotPrefix))
 }
 
@@ -127,12 +142,12 @@ type MasterFiles struct {
 
 // SaveMasters writes an archive of each master beside a snapshot that Save has named, or into a folder where
 // there was none to take. One that fails does not keep the others from being written.
-func (s *Session) SaveMasters(ctx context.Context, snapshot string) ([]MasterFiles, error) {
-	facts, err := s.LastFacts(ctx)
+func (s Saver) SaveMasters(ctx context.Context, snapshot string) ([]MasterFiles, error) {
+	facts, _, err := s.prober.lastFacts(ctx)
 	if err != nil {
 		return nil, err
 	}
-	snapshot = nameSnapshot(s.cluster.Name, snapshot)
+	snapshot = nameSnapshot(s.cluster, snapshot)
 	all := make([]MasterFiles, len(facts.Nodes))
 	for i, err := range remote.Each(facts.Nodes, func(i int, n nodeops.NodeFacts) (err error) {
 		all[i], err = nodeFiles{s.conns, nodeops.Host{Config: facts.Config, Facts: n}}.saveArchive(ctx, fullbackup.NameArchive(snapshot, FileName(n.Node)))

@@ -29,8 +29,6 @@ type Source interface {
 	Index(ctx context.Context) (etcddb.Index, error)
 	// Inspect looks into it, and says whether a restore can be made from it.
 	Inspect(ctx context.Context) (etcddb.Inspection, error)
-	// Values reads what lies under the keys that begin with one of some prefixes.
-	Values(ctx context.Context, prefixes []string) (map[string][]byte, error)
 }
 
 // File is a copy on this machine. A packed one is unpacked below Scratch for as long as it is read.
@@ -65,12 +63,6 @@ func (f File) Index(ctx context.Context) (etcddb.Index, error) {
 func (f File) Inspect(ctx context.Context) (etcddb.Inspection, error) {
 	x, err := etcddb.Inspect(ctx, f.Scratch, f.Path)
 	return x.Renamed(cmp.Or(f.Name, f.Path)), f.said(err)
-}
-
-// Values implements Source.
-func (f File) Values(ctx context.Context, prefixes []string) (map[string][]byte, error) {
-	values, err := etcddb.Values(ctx, f.Scratch, f.Path, prefixes)
-	return values, f.said(err)
 }
 
 // OnNode says whether a name is that of a copy in a cluster, and not of a file here: Live, or NODE:PATH.
@@ -132,12 +124,6 @@ func (c copied) Inspect(ctx context.Context) (etcddb.Inspection, error) {
 		return x, msg.Error{Msg: x.Explain()}
 	}
 	return x, c.said(err)
-}
-
-// Values implements Source.
-func (c copied) Values(ctx context.Context, prefixes []string) (map[string][]byte, error) {
-	values, err := c.collector.Values(ctx, c.facts, c.of, prefixes)
-	return values, c.explainFailure(ctx, err)
 }
 
 // Select reads the selected keys of a source, without holding its other keys in memory where it is a file.
@@ -204,13 +190,7 @@ func (s *Session) Source(ctx context.Context, name string) (Source, error) {
 	return copied{s.collector, s.agent, facts, etcdops.Copy{Copy: etcddb.Copy{Node: node, Kind: etcddb.Snapshot, Path: path}}}, nil
 }
 
-// Deleted gives what lay under the keys below a prefix that the living cluster has deleted lately.
-func (s *Session) Deleted(ctx context.Context, prefix string) (map[string][]byte, error) {
-	deletions, err := s.ListDeletions(ctx, prefix)
-	return deletions.Values, err
-}
-
-// ListDeletions is Deleted with the revisions.
+// ListDeletions returns the keys below a prefix that the living cluster has deleted lately, with what lay under them.
 func (s *Session) ListDeletions(ctx context.Context, prefix string) (collect.Deletions, error) {
 	facts, err := s.LastFacts(ctx)
 	if err != nil {

@@ -17,20 +17,20 @@ import (
 
 // CloseSuperseded closes the unfinished runs that have nothing left to do, here and on the nodes, and returns their IDs.
 // fix is the plan of a run that has succeeded just before the facts were collected, or zero.
-func (s *Session) CloseSuperseded(ctx context.Context, f etcdops.Facts, v etcdops.Verdict, fix workflows.Opened) (closed []string, err error) {
+func (r RunStore) CloseSuperseded(ctx context.Context, f etcdops.Facts, v etcdops.Verdict, fix workflows.Opened) (closed []string, err error) {
 	hasOtherRuns := slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
 		return slices.ContainsFunc(n.Runs, func(dir string) bool { return path.Base(dir) != fix.Tag })
 	})
-	if !hasOtherRuns && len(s.Resumable()) == 0 {
+	if !hasOtherRuns && len(r.Resumable()) == 0 {
 		return nil, nil
 	}
-	h := s.LookElsewhere(ctx, s.replicas().listReachable(f), "")
-	for _, run := range h.ListUnfinished(s) {
+	h := r.LookElsewhere(ctx, r.listReachable(f), "")
+	for _, run := range r.ListUnfinished(h) {
 		why := workflows.ExplainClosing(run, f, v, fix)
 		if why.Zero() {
 			continue
 		}
-		if closeErr := s.closeRun(ctx, h, run, why, fix.WithoutSay()); closeErr != nil {
+		if closeErr := r.closeRun(ctx, h, run, why, fix.WithoutSay()); closeErr != nil {
 			err = errors.Join(err, fmt.Errorf("closing run %s: %w", run.ID, closeErr))
 			continue
 		}
@@ -39,35 +39,35 @@ func (s *Session) CloseSuperseded(ctx context.Context, f etcdops.Facts, v etcdop
 	return closed, err
 }
 
-func (s *Session) closeRun(ctx context.Context, h Elsewhere, run engine.RunInfo, why msg.Msg, gone []string) error {
-	if err := s.adoptRun(ctx, h, run.ID, false); err != nil {
+func (r RunStore) closeRun(ctx context.Context, h Elsewhere, run engine.RunInfo, why msg.Msg, gone []string) error {
+	if err := r.adoptRun(ctx, h, run.ID, false); err != nil {
 		return err
 	}
 	plan, _, _ := run.Stored()
 	return engine.Close(ctx, engine.Options{
-		Plan: plan, Conns: s, Dir: s.Dirs.Runs(), Lease: s.Lease(false, gone...),
-		Mirror: onnodes.Mirrors{Nodes: s.cluster.Nodes, Tag: plan.Tag},
+		Plan: plan, Conns: r.conns, Dir: r.dirs.Runs(), Lease: r.Lease(false, gone...),
+		Mirror: onnodes.Mirrors{Nodes: r.cluster.Nodes, Tag: plan.Tag},
 	}, run.ID, why)
 }
 
 // findEndedHolders returns the runs that keep etcd stopped on a node, although nobody can resume them.
-func (s *Session) findEndedHolders(ctx context.Context, f etcdops.Facts, v etcdops.Verdict) (ended []string) {
+func (r RunStore) findEndedHolders(ctx context.Context, f etcdops.Facts, v etcdops.Verdict) (ended []string) {
 	if !slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Service.HeldBy != "" }) {
 		return nil
 	}
-	h := s.LookElsewhere(ctx, s.replicas().listReachable(f), "")
+	h := r.LookElsewhere(ctx, r.listReachable(f), "")
 	if h.Holder != nil && !h.Holder.Stale {
 		return nil
 	}
-	runs := workflows.JudgeRuns(h.Merge(listUnfinished(s.Dirs.Runs())), f, v)
+	runs := workflows.JudgeRuns(h.Merge(listUnfinished(r.dirs.Runs())), f, v)
 	// A node keeps the name of the first run that has stopped it, so a later one may be what holds it now.
-	if slices.ContainsFunc(runs, func(r engine.RunInfo) bool { return r.Active || r.Resumable && r.ComesFirst() }) {
+	if slices.ContainsFunc(runs, func(run engine.RunInfo) bool { return run.Active || run.Resumable && run.ComesFirst() }) {
 		return nil
 	}
 	for _, n := range f.Nodes {
 		id := n.Service.HeldBy
-		hasEnded := h.closed[id] || slices.ContainsFunc(runs, func(r engine.RunInfo) bool {
-			return r.ID == id && (r.Overtaken || r.RolledBack || r.Standing == engine.Obsolete)
+		hasEnded := h.closed[id] || slices.ContainsFunc(runs, func(run engine.RunInfo) bool {
+			return run.ID == id && (run.Overtaken || run.RolledBack || run.Standing == engine.Obsolete)
 		})
 		if hasEnded && !slices.Contains(ended, id) {
 			ended = append(ended, id)

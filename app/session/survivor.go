@@ -52,7 +52,7 @@ func (s SavedData) Caveat() msg.Msg {
 }
 
 // SaveNewest is Save, and without quorum saves the newest state that the members and their files have.
-func (s *Session) SaveNewest(ctx context.Context, file string, allowEmpty bool) (saved SavedData, err error) {
+func (s Saver) SaveNewest(ctx context.Context, file string, allowEmpty bool) (saved SavedData, err error) {
 	facts, verdict, err := s.prober.lastFacts(ctx)
 	if err != nil {
 		return saved, err
@@ -78,7 +78,7 @@ func (s *Session) SaveNewest(ctx context.Context, file string, allowEmpty bool) 
 type snapshotSaver func(node string, write func(io.Writer) error) (etcddb.Inspection, error)
 
 // saveWithoutQuorum takes the snapshot of the newest member if that responds, unless the members' files go further.
-func (s *Session) saveWithoutQuorum(ctx context.Context, facts etcdops.Facts, save snapshotSaver) (saved SavedData, err error) {
+func (s Saver) saveWithoutQuorum(ctx context.Context, facts etcdops.Facts, save snapshotSaver) (saved SavedData, err error) {
 	survivors := facts.ListSurvivors()
 	responding := slices.DeleteFunc(slices.Clone(survivors), func(n nodeops.NodeFacts) bool { return !n.Endpoint.Answers })
 	if len(survivors) > 0 && survivors[0].Endpoint.Answers && !facts.HasLogBeyond(survivors[0]) {
@@ -87,7 +87,7 @@ func (s *Session) saveWithoutQuorum(ctx context.Context, facts etcdops.Facts, sa
 		}
 		responding = nil
 	}
-	made, remove, failure := rollforward.RecoverMembers(ctx, rollforward.Request{Conns: s, Facts: facts, Dir: s.Dirs.Saved()})
+	made, remove, failure := rollforward.RecoverMembers(ctx, rollforward.Request{Conns: s.conns, Facts: facts, Dir: s.dirs.Saved()})
 	defer remove()
 	if len(responding) > 0 && made.Revision <= responding[0].Endpoint.Revision {
 		if saved, err = s.saveFirstMember(ctx, facts, responding, save); err == nil {
@@ -104,7 +104,7 @@ func (s *Session) saveWithoutQuorum(ctx context.Context, facts etcdops.Facts, sa
 }
 
 // saveFirstMember saves the first intact snapshot that one of some responding members gives, or returns the first error.
-func (s *Session) saveFirstMember(ctx context.Context, facts etcdops.Facts, members []nodeops.NodeFacts, save snapshotSaver) (saved SavedData, first error) {
+func (s Saver) saveFirstMember(ctx context.Context, facts etcdops.Facts, members []nodeops.NodeFacts, save snapshotSaver) (saved SavedData, first error) {
 	for _, n := range members {
 		x, err := save(n.Node, func(to io.Writer) error { return s.collector.SaveMember(ctx, facts, n, to) })
 		if err == nil || ctx.Err() != nil {

@@ -20,10 +20,10 @@ var ErrNoNode = msg.Error{Msg: msg.M("usage.no-node")}
 
 // Follow follows a run until ctx ends: by its folder, or by its copies on the nodes.
 // unseen is told when these cannot be read for a while.
-func (s *Session) Follow(ctx context.Context, info engine.RunInfo, unseen func(error)) (*engine.Watched, engine.Plan, error) {
-	dir := s.Dirs.Runs()
+func (r RunStore) Follow(ctx context.Context, info engine.RunInfo, unseen func(error)) (*engine.Watched, engine.Plan, error) {
+	dir := r.dirs.Runs()
 	if Here(info) {
-		plan, _, err := s.Load(info.ID)
+		plan, _, err := r.Load(info.ID)
 		if err != nil {
 			return nil, plan, err
 		}
@@ -31,7 +31,7 @@ func (s *Session) Follow(ctx context.Context, info engine.RunInfo, unseen func(e
 		stop := func() error { return engine.AskStop(dir, info.ID) }
 		return engine.Watch(ctx, plan, info.ID, WatchHere, look, stop), plan, nil
 	}
-	copies := &copiesView{replicas: s.replicas(), id: info.ID, unseen: unseen}
+	copies := &copiesView{RunStore: r, id: info.ID, unseen: unseen}
 	if _, err := copies.look(ctx); err != nil {
 		return nil, copies.plan, err
 	}
@@ -42,7 +42,7 @@ func (s *Session) Follow(ctx context.Context, info engine.RunInfo, unseen func(e
 // copiesView looks at a run through its copies on the nodes. A copy is only fetched
 // when it has grown.
 type copiesView struct {
-	replicas
+	RunStore
 	id     string
 	plan   engine.Plan
 	events []engine.Event

@@ -72,7 +72,7 @@ func (d *desk) settle(ctx context.Context) error {
 // with the wizard's screen what it said about them is gone.
 func (d *desk) remind(ctx context.Context, runs []string) {
 	printState := sync.OnceFunc(func() { d.term.runner().ProbeState(ctx, d.Session) })
-	for _, r := range d.Resumable() {
+	for _, r := range d.Runs().Resumable() {
 		if slices.Contains(runs, r.ID) && !r.Active {
 			printState()
 			d.term.printWrapped("cmd.run.outcome." + string(r.Outcome))

@@ -69,7 +69,7 @@ func (o *diagnoseOptions) diagnoseCluster(ctx context.Context) error {
 		return err
 	}
 	d.verdict, d.assessed = s.Advise(d.facts, d.verdict)
-	d.held, d.runs = s.Unfinished(ctx, d.facts)
+	d.held, d.runs = s.Runs().Unfinished(ctx, d.facts)
 	if err := d.print(o.term); err != nil {
 		return err
 	}

@@ -99,7 +99,7 @@ func (o *historyOptions) allRuns(ctx context.Context, local bool) ([]engine.RunI
 	}
 	s := o.sessions.newSession(cluster, nil)
 	defer s.Close()
-	h := s.LookElsewhere(ctx, cluster.Nodes, "")
+	h := s.Runs().LookElsewhere(ctx, cluster.Nodes, "")
 	o.term.runner().PrintGaps(h)
 	if len(h.Failed) == len(cluster.Nodes) {
 		o.term.printLine("cmd.handover.local-only")

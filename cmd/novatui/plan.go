@@ -175,7 +175,7 @@ func (o *planOptions) printPlan(pl planner, plan engine.Plan, facts etcdops.Fact
 		return o.term.runner().Refuse(plan.Procedure, blocked)
 	}
 	if o.out != "" || o.term.format != "text" || plan.Manual { // The plan outlives this process.
-		pl.s.KeepSource(plan)
+		pl.s.Intermediates.KeepSource(plan)
 	}
 	if o.out != "" {
 		if err := writePlanFile(o.out, plan); err != nil {

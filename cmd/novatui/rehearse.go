@@ -65,6 +65,6 @@ func (o *rehearseOptions) saveInto(ctx context.Context, dir string) (path string
 		return "", err
 	}
 	defer s.Close()
-	_, x, err := s.Save(ctx, filepath.Join(dir, "snapshot.db"))
+	_, x, err := s.Saver().Save(ctx, filepath.Join(dir, "snapshot.db"))
 	return x.Path, err //nolint:wrapcheck // it says what was done
 }

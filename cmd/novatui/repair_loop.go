@@ -122,7 +122,7 @@ func (o *repairLoop) diagnose(ctx context.Context, s *session.Session) (d diagno
 		return d, next, err
 	}
 	d.verdict, d.assessed = s.Advise(d.facts, d.verdict)
-	d.held, d.runs = s.Unfinished(ctx, d.facts)
+	d.held, d.runs = s.Runs().Unfinished(ctx, d.facts)
 	d.runs, d.isBrief = workflows.JudgeRuns(d.runs, d.facts, d.verdict), !o.term.verbose
 	return d, workflows.ChooseNext(d.verdict, d.assessed), nil
 }

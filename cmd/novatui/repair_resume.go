@@ -67,7 +67,7 @@ func (o *repairLoop) resumeRun(ctx context.Context, s *session.Session, info eng
 // takeStaleLock releases the lock of another machine's run that has no heartbeat any more.
 func (o *repairLoop) takeStaleLock(ctx context.Context, s *session.Session, held *engine.LockedError) error {
 	o.term.printWrapped("loop.take-over", "owner", held.Holder.Owner, "host", held.Holder.Host)
-	if err := s.Lease(true).Break(ctx, held); err != nil {
+	if err := s.Runs().Lease(true).Break(ctx, held); err != nil {
 		return fmt.Errorf("taking over the lock: %w", err)
 	}
 	return nil
@@ -78,7 +78,7 @@ func (o *repairLoop) closeObsolete(ctx context.Context, s *session.Session, d di
 	if o.confirm == "" && !o.mayAsk() || !slices.ContainsFunc(d.runs, func(r engine.RunInfo) bool { return r.Standing == engine.Obsolete }) {
 		return
 	}
-	closed, err := s.CloseSuperseded(ctx, d.facts, d.verdict, workflows.Opened{})
+	closed, err := s.Runs().CloseSuperseded(ctx, d.facts, d.verdict, workflows.Opened{})
 	for _, id := range closed {
 		o.term.printWrapped("runs.closed", "run", id)
 	}

@@ -54,7 +54,7 @@ func (o *runOptions) resume(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	if s.Unreported(id) {
+	if s.Runs().Unreported(id) {
 		return o.term.runner().ReportLate(ctx, s, id, stored, o.term.wantsJSON())
 	}
 	run, plan, err := s.Resume(ctx, id, stored, approval)
@@ -81,7 +81,7 @@ func (o *runOptions) takeFromHolder(ctx context.Context, s *session.Session, hel
 		o.term.printLine("runs.take-over.confirm", "cluster", s.Inventory().Name)
 		return held
 	case s.Inventory().Name:
-		return s.Lease(true).Break(ctx, held)
+		return s.Runs().Lease(true).Break(ctx, held)
 	}
 	return fmt.Errorf("taking over the lock: %w", engine.ErrNotConfirmed)
 }

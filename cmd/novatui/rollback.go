@@ -75,7 +75,7 @@ func (o *runOptions) rollback(ctx context.Context, id string) error {
 	defer s.Close()
 	s.FullBackups = cmp.Or(o.backup, s.FullBackups)
 	// Another machine may have resumed the run since, or rolled it back.
-	if err := s.Adopt(ctx, s.LookElsewhere(ctx, s.Inventory().Nodes, id), id, approval.TakeOver); err != nil {
+	if err := s.Runs().Adopt(ctx, s.Runs().LookElsewhere(ctx, s.Inventory().Nodes, id), id, approval.TakeOver); err != nil {
 		return o.term.runner().ExplainStartError(err)
 	}
 	plan, err := s.PlanRollback(ctx, id)
@@ -105,7 +105,7 @@ func nameWayOn(ctx context.Context, s *session.Session, id string, refusal error
 		return refusal
 	}
 	next := s.ExplainDeadEnd(ctx, id)
-	plan, _, err := s.Load(id)
+	plan, _, err := s.Runs().Load(id)
 	if next.Zero() || err != nil {
 		return refusal
 	}

@@ -49,7 +49,7 @@ func (o *unlockOptions) run(ctx context.Context) error {
 		o.term.printLine("cmd.confirm.wrong", "given", o.confirm, "cluster", s.Inventory().Name)
 		return fmt.Errorf("unlock: %w", engine.ErrNotConfirmed)
 	}
-	lease := s.Lease(false)
+	lease := s.Runs().Lease(false)
 	held, silent := lease.Holder(ctx)
 	out := output.Lease{Schema: "novatui/lease/v1", Cluster: s.Inventory().Name, Held: held != nil, Holder: output.NewHolder(held), Silent: silent}
 	if len(silent) == len(lease.Nodes) {

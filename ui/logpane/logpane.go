@@ -82,9 +82,6 @@ func (p *Pane) Append(lines []engine.OutputLine) {
 // Len is how many lines are held.
 func (p *Pane) Len() int { return len(p.lines) }
 
-// Last is when the last line arrived; zero when none did.
-func (p *Pane) Last() time.Time { return p.last }
-
 // Following reports whether the pane shows its end as it grows.
 func (p *Pane) Following() bool { return p.following }
 

@@ -97,7 +97,8 @@ func (s *store) findInEtcd(ctx context.Context, want kubeobject.Object) (record,
 		return r, Exists
 	}
 	if s.deleted == nil {
-		s.deleted, _ = s.session.Deleted(ctx, selected.Registry+"/") // the snapshots remain
+		deletions, _ := s.session.ListDeletions(ctx, selected.Registry+"/") // the snapshots remain
+		s.deleted = deletions.Values
 	}
 	return pickRecord(session.Live, selected.Registry, s.deleted, want), Absent
 }

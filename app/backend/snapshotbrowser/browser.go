@@ -105,7 +105,7 @@ func (b *Browser) SaveSnapshot(ctx context.Context) (snapshotview.Verification, 
 	if err != nil {
 		return snapshotview.Verification{}, err
 	}
-	saved, err := b.desk.SaveNewest(ctx, dir, false)
+	saved, err := b.desk.Saver().SaveNewest(ctx, dir, false)
 	if b.record(runevents.Backup, err == nil); err != nil {
 		return snapshotview.Verification{}, err
 	}

@@ -126,7 +126,7 @@ func (b *Backend) checkEnded(ctx context.Context, askNodes bool) error {
 		return nil
 	}
 	if askNodes {
-		if _, err := b.Practised(ctx); err != nil {
+		if _, err := b.Runs().Practised(ctx); err != nil {
 			return err
 		}
 	}

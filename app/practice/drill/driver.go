@@ -78,7 +78,7 @@ func (d Driver) prepareStaging(ctx context.Context, own *session.Session, s dril
 	if err := checkFaults(s, facts); err != nil {
 		return m, err
 	}
-	switch holder, left := own.Unfinished(ctx, facts); {
+	switch holder, left := own.Runs().Unfinished(ctx, facts); {
 	case holder != nil:
 		return m, d.ExplainStartError(holder)
 	case len(left) > 0:
@@ -139,7 +139,7 @@ func (d Driver) Undo(ctx context.Context, own *session.Session, run string, open
 	}
 	if run == "" {
 		var err error
-		if run, err = own.Practised(ctx); err != nil {
+		if run, err = own.Runs().Practised(ctx); err != nil {
 			return fmt.Errorf("looking for a drill on the nodes: %w", err)
 		}
 	}
@@ -160,7 +160,7 @@ func (d Driver) Undo(ctx context.Context, own *session.Session, run string, open
 
 // RollBack restores what a cluster had before the drill that the run id prepared, and verifies it.
 func (d Driver) RollBack(ctx context.Context, own *session.Session, id string, terms RollbackTerms) error {
-	stored, _, err := own.Load(id)
+	stored, _, err := own.Runs().Load(id)
 	if err != nil {
 		return err
 	}
@@ -214,7 +214,7 @@ func (d Driver) beginRollback(ctx context.Context, own *session.Session, prepare
 
 // resumeRollback resumes the rollback id. Its approval is checked again: the cluster may have been put to use since.
 func (d Driver) resumeRollback(ctx context.Context, own *session.Session, prepared Run, id string) (*engine.Run, engine.Plan, error) {
-	stored, _, err := own.Load(id)
+	stored, _, err := own.Runs().Load(id)
 	if err != nil {
 		return nil, stored, err
 	}

@@ -50,7 +50,7 @@ func (r Runner) Watch(ctx context.Context, s *session.Session, o WatchOptions) e
 	r.Printf("%s", r.T("runs.watching"))
 	watching, leave := context.WithCancel(ctx)
 	defer leave()
-	run, plan, err := s.Follow(watching, info, func(err error) {
+	run, plan, err := s.Runs().Follow(watching, info, func(err error) {
 		r.Printf("%s", r.T("runs.unseen", "error", remote.Clean(r.FormatError(err))))
 	})
 	if err != nil {
@@ -67,11 +67,11 @@ func (r Runner) Watch(ctx context.Context, s *session.Session, o WatchOptions) e
 // findActive returns a run that is under way. It connects to the nodes only if there is none on this machine.
 func (r Runner) findActive(ctx context.Context, s *session.Session, named string) (engine.RunInfo, error) {
 	live := func(run engine.RunInfo) bool { return run.Active && (named == "" || run.ID == named) }
-	runs := session.Underway(s.Resumable())
+	runs := session.Underway(s.Runs().Resumable())
 	if i := slices.IndexFunc(runs, live); i >= 0 {
 		return runs[i], nil
 	}
-	h := s.LookElsewhere(ctx, s.Inventory().Nodes, named)
+	h := s.Runs().LookElsewhere(ctx, s.Inventory().Nodes, named)
 	r.PrintGaps(h)
 	runs = session.Underway(h.Merge(runs))
 	if i := slices.IndexFunc(runs, live); i >= 0 {
@@ -117,7 +117,7 @@ func (r Runner) followOther(ctx context.Context, s *session.Session, f *output.F
 // TakeOverLocal stops a run that is under way on this machine and waits for it, or refuses without approval.TakeOver.
 // It returns the run to resume; done means that it succeeded meanwhile.
 func (r Runner) TakeOverLocal(ctx context.Context, s *session.Session, named string, approval engine.Approval) (id string, done bool, err error) {
-	runs := session.Underway(s.Resumable())
+	runs := session.Underway(s.Runs().Resumable())
 	if len(runs) == 0 || !session.Here(runs[0]) {
 		return named, false, nil
 	}
@@ -156,32 +156,32 @@ func (r Runner) TakeOverLocal(ctx context.Context, s *session.Session, named str
 func (r Runner) LoadResumable(ctx context.Context, s *session.Session, id string, approval engine.Approval,
 	breakLease func(*engine.LockedError) error,
 ) (string, engine.Plan, error) {
-	h := s.LookElsewhere(ctx, s.Inventory().Nodes, id)
+	h := s.Runs().LookElsewhere(ctx, s.Inventory().Nodes, id)
 	r.PrintGaps(h)
 	if held := h.Holder; held != nil && !held.Ours && !held.Stale && approval.TakeOver {
 		if err := breakLease(held); err != nil {
 			return id, engine.Plan{}, r.ExplainStartError(err)
 		}
-		h = s.LookElsewhere(ctx, s.Inventory().Nodes, id) // with what it wrote last
+		h = s.Runs().LookElsewhere(ctx, s.Inventory().Nodes, id) // with what it wrote last
 	}
 	if id == "" {
-		runs := h.ListUnfinished(s)
+		runs := s.Runs().ListUnfinished(h)
 		if len(runs) == 0 {
-			runs = s.LastUnreported()
+			runs = s.Runs().LastUnreported()
 		}
 		if len(runs) == 0 {
 			return "", engine.Plan{}, clierr.Usage(msg.M("usage.nothing-to-resume", "cluster", s.Inventory().Name), msg.M("usage.hint.runs"))
 		}
 		id = runs[0].ID
 	}
-	if err := s.Adopt(ctx, h, id, approval.TakeOver); err != nil {
+	if err := s.Runs().Adopt(ctx, h, id, approval.TakeOver); err != nil {
 		return id, engine.Plan{}, r.ExplainStartError(err)
 	}
 	if f, ok := h.Found[id]; ok {
 		r.Printf("%s", r.FormatLine(msg.M("cmd.handover.adopted", "run", id, "nodes", strings.Join(f.Info.Nodes, ", "),
 			"done", f.Info.Done, "left", f.Info.Left, "unknown", len(f.Info.Unknown))))
 	}
-	stored, _, err := s.Load(id)
+	stored, _, err := s.Runs().Load(id)
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && h.Bad[id] != nil:
 		return id, stored, fmt.Errorf("run %s is only on the nodes: %w", id, h.Bad[id])
@@ -190,7 +190,7 @@ func (r Runner) LoadResumable(ctx context.Context, s *session.Session, id string
 	case err != nil:
 		return id, stored, err
 	}
-	return id, stored, s.Ours(stored)
+	return id, stored, s.Runs().Ours(stored)
 }
 
 // PrintGaps names the nodes whose copies of runs are not known, and the copies

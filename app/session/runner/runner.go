@@ -207,7 +207,7 @@ func (r Runner) AskCosts(ctx context.Context, plan engine.Plan, costs []engine.F
 
 // Replan builds a saved plan again from fresh facts, and refuses one that may not run.
 func (r Runner) Replan(ctx context.Context, s *session.Session, stored engine.Plan, approval engine.Approval) (engine.Plan, error) {
-	if err := s.Ours(stored); err != nil {
+	if err := s.Runs().Ours(stored); err != nil {
 		return engine.Plan{}, err
 	}
 	plan, err := s.Reapply(ctx, stored, approval.Overrides)
