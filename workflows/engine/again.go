@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -49,7 +48,7 @@ func (r *Run) admitAgain(ctx context.Context) (findings []Finding, overtaken msg
 		findings, err = r.admitPlan(ctx)
 		return findings, msg.Msg{}, err
 	}
-	if err := r.refresh(ctx, FreshFor, nil); err != nil {
+	if err := r.facts.refresh(ctx, FreshFor, nil); err != nil {
 		return nil, msg.Msg{}, fmt.Errorf("refreshing the cluster state: %w", err)
 	}
 	again, err := protect("re-evaluating the run", func() (Again, error) { return r.plan.Again(r.state), nil })
@@ -60,7 +59,7 @@ func (r *Run) admitAgain(ctx context.Context) (findings []Finding, overtaken msg
 	if !r.state.Begun {
 		guards = r.plan.Checks
 	}
-	if findings, err = r.ask(guards); err != nil {
+	if findings, err = r.facts.ask(guards); err != nil {
 		return findings, msg.Msg{}, err
 	}
 	return findings, msg.Msg{}, refusal("", findings)
@@ -68,19 +67,21 @@ func (r *Run) admitAgain(ctx context.Context) (findings []Finding, overtaken msg
 
 // overtake closes the run, here and in its copies.
 func (r *Run) overtake(why msg.Msg, mirror Mirror) error {
-	_, err := r.emit(Event{Type: RunOvertaken, Text: why})
+	_, err := r.recorder.emit(Event{Type: RunOvertaken, Text: why})
 	r.startMirror(mirror)
-	r.mirror.close()
-	return errors.Join(err, r.closeFiles())
+	r.recorder.mirror.close()
+	return errors.Join(err, r.recorder.closeFiles())
 }
 
 // Close ends an unfinished run for good, here and in its copies. Options.Plan is the stored one: none of it is run.
 func Close(ctx context.Context, o Options, id string, why msg.Msg) (err error) {
-	r := &Run{id: id, dir: filepath.Join(o.Dir, id), plan: o.Plan, conns: o.Conns, now: time.Now, feed: newFeed(o.Plan.nodes())}
+	r := &Run{plan: o.Plan, conns: o.Conns, now: time.Now}
+	r.recorder = recorder{now: r.now, lease: &r.lease, feed: newFeed(o.Plan.nodes())}
+	r.setID(id, o.Dir)
 	if err := r.acquire(ctx, o); err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, r.release()) }()
+	defer func() { err = errors.Join(err, r.lease.release()) }()
 	_, journal, err := loadRun(o.Dir, id)
 	if err != nil {
 		return err
@@ -89,8 +90,8 @@ func Close(ctx context.Context, o Options, id string, why msg.Msg) (err error) {
 	if state.Outcome == OutcomeDone || !state.Overtaken.Zero() {
 		return nil
 	}
-	r.seq = state.LastSeq
-	if r.journal, err = openJournal(r.dir, journal.size, o.openJournal); err != nil {
+	r.recorder.seq = state.LastSeq
+	if r.recorder.journal, err = openJournal(r.dir, journal.size, o.openJournal); err != nil {
 		return err
 	}
 	return r.overtake(why, o.Mirror)

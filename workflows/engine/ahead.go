@@ -67,14 +67,14 @@ func (r *Run) Approve(ctx context.Context, plan Plan, a Approval) error {
 	if plan.Hash != r.plan.Hash {
 		return ErrPlanStale
 	}
-	before := r.approve(a)
+	before := r.facts.approve(a)
 	err := r.confirmed()
 	var findings []Finding
 	if err == nil {
-		findings, err = r.ask(plan.Checks)
+		findings, err = r.facts.ask(plan.Checks)
 	}
 	if err = errors.Join(err, refusal("", findings)); err != nil {
-		r.approve(before)
+		r.facts.approve(before)
 		return err
 	}
 	r.ahead.mu.Lock()
@@ -82,37 +82,28 @@ func (r *Run) Approve(ctx context.Context, plan Plan, a Approval) error {
 	if r.ahead.withdrawn {
 		return ErrWithdrawn
 	}
-	if _, err := r.emit(Event{Type: RunApproved, Approval: &a, Operator: r.operator}); err != nil {
+	if _, err := r.recorder.emit(Event{Type: RunApproved, Approval: &a, Operator: r.operator}); err != nil {
 		return err
 	}
-	r.emitFindings("", nil, r.unsaid(findings))
-	r.emitting.Lock()
+	r.recorder.emitFindings("", nil, r.plan.unsaid(findings))
+	r.recorder.emitting.Lock()
 	r.startMirror(r.ahead.mirror)
-	r.emitting.Unlock()
+	r.recorder.emitting.Unlock()
 	close(r.ahead.approved)
 	return nil
 }
 
 // unsaid are the findings that were others when the plan was made.
-func (r *Run) unsaid(findings []Finding) []Finding {
+func (p Plan) unsaid(findings []Finding) []Finding {
 	return slices.DeleteFunc(findings, func(f Finding) bool {
-		return slices.ContainsFunc(r.plan.Guards, func(g Finding) bool {
+		return slices.ContainsFunc(p.Guards, func(g Finding) bool {
 			return g.ID == f.ID && g.Result == f.Result && reflect.DeepEqual(g.Reason, f.Reason)
 		})
 	})
 }
 
-// approve takes in what was typed, and gives what held before.
-func (r *Run) approve(a Approval) (before Approval) {
-	r.facts.mu.Lock()
-	defer r.facts.mu.Unlock()
-	before, r.approval = r.approval, a
-	return before
-}
-
 // awaitApproval is the place before a stage where a run waits that is ahead of its approval.
-func (r *Run) awaitApproval(ctx context.Context, stage int) error {
-	a := r.ahead
+func (a *ahead) awaitApproval(ctx context.Context, stage int, c *control) error {
 	if a == nil || stage != a.last+1 {
 		return nil
 	}
@@ -122,8 +113,8 @@ func (r *Run) awaitApproval(ctx context.Context, stage int) error {
 	select {
 	case <-a.approved:
 		return nil
-	case <-r.control.stopped:
-		return r.control.why
+	case <-c.stopped:
+		return c.why
 	case <-ctx.Done():
 		return interrupted(ctx)
 	case <-limit.C:
@@ -159,7 +150,7 @@ func (r *Run) withdraw(ctx context.Context) bool {
 	}) {
 		if err != nil {
 			clean = false
-			_, _ = r.emit(Event{Type: Warning, Text: msg.M("engine.not-withdrawn", "error", err.Error()), Error: clip(err.Error())})
+			_, _ = r.recorder.emit(Event{Type: Warning, Text: msg.M("engine.not-withdrawn", "error", err.Error()), Error: clip(err.Error())})
 		}
 	}
 	return clean

@@ -5,31 +5,49 @@ import (
 	"maps"
 	"strings"
 	"sync"
+	"time"
 )
+
+// recorder keeps the record of a run: its events in journal and feed, the journal's copies on the
+// nodes, and each node's transcript.
+type recorder struct {
+	run     string // the ID
+	now     func() time.Time
+	onEvent func(Event)
+	lease   *runLease
+	feed    *Feed
+	panes   map[string]*pane
+
+	emitting sync.Mutex // order of events: journal, feed, OnEvent
+	seq      uint64
+	journal  *journal // nil in a dry run
+	mirror   *mirror
+	ioErr    error // the first error of the journal, or a panic of OnEvent
+}
 
 // emit numbers an event, journals it if it is of that kind, puts it into the
 // feed and calls OnEvent. The error is that of the journal; the first one
 // stays, and the run stops at its next boundary.
-func (r *Run) emit(e Event) (seq uint64, err error) {
-	r.emitting.Lock()
-	defer r.emitting.Unlock()
-	r.seq++
-	e.Seq, e.Time, e.Run = r.seq, r.now().UTC(), r.id
-	if r.journal != nil && e.journalled() {
+func (rec *recorder) emit(e Event) (seq uint64, err error) {
+	rec.emitting.Lock()
+	defer rec.emitting.Unlock()
+	rec.seq++
+	e.Seq, e.Time, e.Run = rec.seq, rec.now().UTC(), rec.run
+	if rec.journal != nil && e.journalled() {
 		sync := (e.Type != CommandStart && e.Type != CommandEnd) || rank(e.Effect) > 1
-		if err = r.journal.write(e, sync); err != nil && r.ioErr == nil {
-			r.ioErr = err
+		if err = rec.journal.write(e, sync); err != nil && rec.ioErr == nil {
+			rec.ioErr = err
 		}
-		r.mirror.grew(r.journal.size)
+		rec.mirror.grew(rec.journal.size)
 	}
-	r.feed.event(e)
-	if held, ok := r.held.(fencedHeld); ok && (e.Type == StageStarted || e.Type == StepIntent) {
-		held.doing(strings.TrimSpace(e.Stage + " " + e.Step))
+	rec.feed.event(e)
+	if e.Type == StageStarted || e.Type == StepIntent {
+		rec.lease.doing(strings.TrimSpace(e.Stage + " " + e.Step))
 	}
-	if r.onEvent != nil {
-		_, errPanic := protect("OnEvent", func() (struct{}, error) { r.onEvent(e); return struct{}{}, nil })
-		if errPanic != nil && r.ioErr == nil {
-			r.ioErr = errPanic
+	if rec.onEvent != nil {
+		_, errPanic := protect("OnEvent", func() (struct{}, error) { rec.onEvent(e); return struct{}{}, nil })
+		if errPanic != nil && rec.ioErr == nil {
+			rec.ioErr = errPanic
 		}
 	}
 	return e.Seq, err
@@ -49,14 +67,36 @@ func (e Event) journalled() bool {
 }
 
 // failure is the first error of writing journal or transcripts.
-func (r *Run) failure() error {
-	r.emitting.Lock()
-	err := r.ioErr
-	r.emitting.Unlock()
-	for _, p := range r.panes {
+func (rec *recorder) failure() error {
+	rec.emitting.Lock()
+	err := rec.ioErr
+	rec.emitting.Unlock()
+	for _, p := range rec.panes {
 		err = errors.Join(err, p.failure())
 	}
 	return err
+}
+
+func (rec *recorder) emitFindings(stage string, step *Step, findings []Finding) {
+	for i := range findings {
+		e := Event{Type: GuardChecked, Stage: stage, Finding: &findings[i], Text: findings[i].Reason}
+		if step != nil {
+			e.Step, e.Node = step.ID, step.Node
+		}
+		_, _ = rec.emit(e)
+	}
+}
+
+func (rec *recorder) closeFiles() error {
+	var errs []error
+	if rec.journal != nil {
+		errs = append(errs, rec.journal.close())
+		rec.journal = nil
+	}
+	for _, p := range rec.panes {
+		errs = append(errs, p.close())
+	}
+	return errors.Join(errs...)
 }
 
 // values are the slots.

@@ -144,7 +144,7 @@ func (x *Exec) sendJob(ctx context.Context, node string, c remote.Command, s rem
 	if err != nil {
 		return remote.Result{}, err
 	}
-	p := x.run.panes[node]
+	p := x.run.recorder.panes[node]
 	out := newLineWriter(p, LineOut, c, x.redactor(c))
 	errs := newLineWriter(p, LineErr, c, x.redactor(c))
 	streams := s
@@ -185,7 +185,7 @@ func (x *Exec) sendJob(ctx context.Context, node string, c remote.Command, s rem
 func (x *Exec) wire(ctx context.Context, conn remote.Conn, node string, c remote.Command, s remote.Streams) (remote.Result, error) {
 	timed, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
-	return x.run.sendFenced(timed, conn, node, c, s)
+	return x.run.lease.sendFenced(timed, conn, node, c, s)
 }
 
 // notSentError marks the error of a command that surely was not run.
@@ -205,12 +205,12 @@ func (x *Exec) announce(node string, c remote.Command, j *job) (seq uint64, err 
 	if j != nil {
 		e.Job = j.key
 	}
-	seq, err = x.run.emit(e)
+	seq, err = x.run.recorder.emit(e)
 	if err != nil && c.Effect != remote.Read {
 		return seq, err
 	}
 	if !c.Quiet {
-		p := x.run.panes[node]
+		p := x.run.recorder.panes[node]
 		short := firstLine(line)
 		if c.Summary != "" {
 			short = firstLine(x.redactor(c).safe(c.Summary))
@@ -221,7 +221,7 @@ func (x *Exec) announce(node string, c remote.Command, j *job) (seq uint64, err 
 }
 
 func (x *Exec) report(ctx context.Context, node string, c remote.Command, j *job, start uint64, res remote.Result, err error) {
-	x.run.feed.touch(node, x.run.now())
+	x.run.recorder.feed.touch(node, x.run.now())
 	if j != nil && j.over {
 		x.run.book.close(j.key)
 	}
@@ -244,7 +244,7 @@ func (x *Exec) report(ctx context.Context, node string, c remote.Command, j *job
 	}
 	// An error here is kept by the run, which stops at its next boundary: the
 	// command has ended and its result must reach the step all the same.
-	_, _ = x.run.emit(e)
+	_, _ = x.run.recorder.emit(e)
 }
 
 // redactor knows the secrets of the step and of the command.
@@ -354,7 +354,7 @@ func (x *Exec) Set(name, value string) error {
 	if old, ok := x.run.values.get(name); ok && old == value {
 		return nil
 	}
-	_, err := x.run.emit(Event{Type: ValueSet, Stage: x.stage, Step: x.step.ID, Node: x.step.Node, Name: name, Value: value})
+	_, err := x.run.recorder.emit(Event{Type: ValueSet, Stage: x.stage, Step: x.step.ID, Node: x.step.Node, Name: name, Value: value})
 	if err != nil {
 		return err
 	}
@@ -383,8 +383,8 @@ func (x *Exec) note(t EventType, m msg.Msg) {
 		return
 	}
 	// What cannot be journalled stops the run at the next boundary.
-	_, _ = x.run.emit(Event{Type: t, Stage: x.stage, Step: x.step.ID, Node: x.step.Node, Text: m})
-	if p := x.run.panes[x.step.Node]; p != nil {
+	_, _ = x.run.recorder.emit(Event{Type: t, Stage: x.stage, Step: x.step.ID, Node: x.step.Node, Text: m})
+	if p := x.run.recorder.panes[x.step.Node]; p != nil {
 		p.note(m)
 	}
 }
@@ -394,5 +394,5 @@ func (x *Exec) Refresh(ctx context.Context) error {
 	if x.run == nil {
 		return errExecOver
 	}
-	return x.run.refresh(ctx, 0, nil)
+	return x.run.facts.refresh(ctx, 0, nil)
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // failureOutcome sorts an error of a step whose place is known.
-func (r *Run) failureOutcome(ctx context.Context, err error) Outcome {
+func failureOutcome(ctx context.Context, err error) Outcome {
 	switch {
 	case ctx.Err() != nil, errors.Is(err, ErrInterrupted):
 		return OutcomeInterrupted
@@ -27,18 +27,18 @@ func (r *Run) failureOutcome(ctx context.Context, err error) Outcome {
 func (r *Run) fail(stage *stageRun, end stepEnd) stepEnd {
 	stage.failed.Store(true) // before anybody hears of it
 	e := Event{Type: StepFailed, Effect: end.step.Effect, Stage: stage.id, Step: end.step.ID, Node: end.step.Node,
-		Outcome: end.outcome, Error: r.safe(end.step, end.err), Changed: end.changed}
+		Outcome: end.outcome, Error: safeError(end.step, end.err), Changed: end.changed}
 	if words := Explain(end.err); words.ID != "raw" {
 		e.Text = Rewritten(words, func(s string) string { return safe(end.step, s) })
 	}
-	if _, err := r.emit(e); err != nil {
+	if _, err := r.recorder.emit(e); err != nil {
 		end.err = errors.Join(end.err, err)
 	}
 	return end
 }
 
-// safe is an error's text without secrets and escapes, of bounded length.
-func (r *Run) safe(step *Step, err error) string {
+// safeError is an error's text without secrets and escapes, of bounded length.
+func safeError(step *Step, err error) string {
 	if err == nil {
 		return ""
 	}

@@ -92,28 +92,28 @@ func (r *Run) finish(res Result) {
 		e.Step, e.Node = res.FailedStep.ID, res.FailedNode
 	}
 	if res.Err != nil {
-		e.Error = clip(r.redactAll(res.Err.Error()))
+		e.Error = clip(r.plan.redactAll(res.Err.Error()))
 	}
-	if _, err := r.emit(e); err != nil && res.Outcome == OutcomeDone {
+	if _, err := r.recorder.emit(e); err != nil && res.Outcome == OutcomeDone {
 		// Every step is done and proved, and the journal does not say so: a
 		// resume will find that out.
 		res.Outcome, res.Err = OutcomeStopped, fmt.Errorf("%w: %w", ErrStopped, err)
 	}
-	r.mirror.close()
-	if err := r.release(); err != nil {
-		_, _ = r.emit(Event{Type: Warning, Text: msg.M("engine.not-released", "error", err.Error()), Error: err.Error()})
+	r.recorder.mirror.close()
+	if err := r.lease.release(); err != nil {
+		_, _ = r.recorder.emit(Event{Type: Warning, Text: msg.M("engine.not-released", "error", err.Error()), Error: err.Error()})
 	}
-	if err := r.closeFiles(); err != nil {
+	if err := r.recorder.closeFiles(); err != nil {
 		res.Err = errors.Join(res.Err, err)
 	}
 	r.result = res
 }
 
 // redactAll knows the secrets of every step.
-func (r *Run) redactAll(s string) string {
-	for i := range r.plan.Stages {
-		for j := range r.plan.Stages[i].Steps {
-			s = newRedactor(r.plan.Stages[i].Steps[j].secrets()...).text(s)
+func (p Plan) redactAll(s string) string {
+	for i := range p.Stages {
+		for j := range p.Stages[i].Steps {
+			s = newRedactor(p.Stages[i].Steps[j].secrets()...).text(s)
 		}
 	}
 	return newRedactor().safe(s)

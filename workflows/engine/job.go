@@ -232,8 +232,8 @@ func (x *Exec) reconnect(ctx context.Context, node string) (remote.Conn, error) 
 
 // jobNote says something about a job in its node's pane.
 func (x *Exec) jobNote(node string, m msg.Msg) {
-	_, _ = x.run.emit(Event{Type: Note, Stage: x.stage, Step: x.step.ID, Node: node, Text: m})
-	if p := x.run.panes[node]; p != nil {
+	_, _ = x.run.recorder.emit(Event{Type: Note, Stage: x.stage, Step: x.step.ID, Node: node, Text: m})
+	if p := x.run.recorder.panes[node]; p != nil {
 		p.note(m)
 	}
 }

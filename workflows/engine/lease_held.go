@@ -1,11 +1,9 @@
 package engine
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"sync"
 	"time"
 
@@ -277,43 +275,4 @@ func (h *nodeHeld) fencedOff(ctx context.Context, node string, res remote.Result
 		}
 	}
 	return lost
-}
-
-// sendFenced runs a command on a node. One that changes something is not run by
-// the node when the lease there is no longer ours.
-func (r *Run) sendFenced(ctx context.Context, conn remote.Conn, node string, c remote.Command, s remote.Streams) (remote.Result, error) {
-	held, ok := r.held.(fencedHeld)
-	if !ok || c.Effect == remote.Read {
-		return conn.Run(ctx, c, s)
-	}
-	wrapped, fenced := held.fence(node, c)
-	if !fenced {
-		return conn.Run(ctx, c, s)
-	}
-	head := &headWriter{to: s.Stderr}
-	if s.Stderr != nil {
-		s.Stderr = head
-	}
-	res, err := conn.Run(ctx, wrapped, s)
-	if err == nil {
-		stderr := res.Stderr
-		if s.Stderr != nil {
-			stderr = head.head.Bytes()
-		}
-		err = held.fencedOff(ctx, node, res, stderr)
-	}
-	return res, err
-}
-
-// headWriter keeps the first bytes of what goes through it.
-type headWriter struct {
-	to   io.Writer
-	head bytes.Buffer
-}
-
-func (w *headWriter) Write(p []byte) (int, error) {
-	if room := 256 - w.head.Len(); room > 0 {
-		w.head.Write(p[:min(room, len(p))])
-	}
-	return w.to.Write(p)
 }

@@ -29,7 +29,7 @@ func (r *Run) leave(ctx context.Context, ends []stepEnd, halted error) {
 				return struct{}{}, step.Leave(ctx, x)
 			})
 			if err != nil {
-				x.Warn(msg.M("engine.not-left", "what", step.Title, "error", r.safe(step, err)))
+				x.Warn(msg.M("engine.not-left", "what", step.Title, "error", safeError(step, err)))
 			}
 		}
 	}

@@ -51,16 +51,16 @@ func (r *Run) stages(ctx context.Context) ([]stepEnd, error) {
 	var all []stepEnd
 	for i := range r.plan.Stages {
 		stage := &r.plan.Stages[i]
-		if r.stageFinished(stage) && !r.inDoubt(i) {
+		if r.state.stageFinished(stage) && !r.inDoubt(i) {
 			continue
 		}
-		if err := r.awaitApproval(ctx, i); err != nil {
+		if err := r.ahead.awaitApproval(ctx, i, &r.control); err != nil {
 			return all, err
 		}
 		if err := r.boundary(ctx); err != nil {
 			return all, err
 		}
-		if _, err := r.emit(Event{Type: StageStarted, Stage: stage.ID, Text: stage.Title}); err != nil {
+		if _, err := r.recorder.emit(Event{Type: StageStarted, Stage: stage.ID, Text: stage.Title}); err != nil {
 			return all, err
 		}
 		ends := r.stage(ctx, stage)
@@ -76,7 +76,7 @@ func (r *Run) stages(ctx context.Context) ([]stepEnd, error) {
 			}
 			return all, fmt.Errorf("step %s did not finish", stage.ID)
 		}
-		if _, err := r.emit(Event{Type: StageDone, Stage: stage.ID}); err != nil {
+		if _, err := r.recorder.emit(Event{Type: StageDone, Stage: stage.ID}); err != nil {
 			return all, err
 		}
 	}
@@ -86,19 +86,19 @@ func (r *Run) stages(ctx context.Context) ([]stepEnd, error) {
 // inDoubt reports whether a finished stage is asked again, because what it began
 // may have ended since, and nobody saw it go on.
 func (r *Run) inDoubt(i int) bool {
-	if r.dry || i+1 < len(r.plan.Stages) && r.stageFinished(&r.plan.Stages[i+1]) {
+	if r.dry || i+1 < len(r.plan.Stages) && r.state.stageFinished(&r.plan.Stages[i+1]) {
 		return false
 	}
 	return slices.ContainsFunc(r.plan.Stages[i].Steps, func(s Step) bool { return s.Recheck != nil })
 }
 
-func (r *Run) stageFinished(stage *Stage) bool {
+func (s *State) stageFinished(stage *Stage) bool {
 	for i := range stage.Steps {
-		if !r.state.Step(stage.Steps[i].ID).Status.Finished() {
+		if !s.Step(stage.Steps[i].ID).Status.Finished() {
 			return false
 		}
 	}
-	return slices.Contains(r.state.StagesDone, stage.ID)
+	return slices.Contains(s.StagesDone, stage.ID)
 }
 
 // stage runs the steps of a stage: those of one node in order, the nodes at
@@ -161,8 +161,8 @@ func (r *Run) step(ctx context.Context, stage *stageRun, step *Step) (end stepEn
 	if halt() {
 		return stepEnd{step: step, halted: true}
 	}
-	if err := r.introduce(ctx, step); err != nil {
-		return r.fail(stage, stepEnd{step: step, outcome: r.failureOutcome(ctx, err), err: err})
+	if err := r.strangers.introduce(ctx, &r.facts, step); err != nil {
+		return r.fail(stage, stepEnd{step: step, outcome: failureOutcome(ctx, err), err: err})
 	}
 	began := r.now()
 	probed, end := r.probeFirst(ctx, stage, step)
@@ -174,7 +174,7 @@ func (r *Run) step(ctx context.Context, stage *stageRun, step *Step) (end stepEn
 	}
 	for last := false; ; last = true {
 		if err := r.guard(ctx, stage, step, began); err != nil {
-			return r.fail(stage, stepEnd{step: step, outcome: r.failureOutcome(ctx, err), err: err})
+			return r.fail(stage, stepEnd{step: step, outcome: failureOutcome(ctx, err), err: err})
 		}
 		if halt() {
 			return stepEnd{step: step, halted: true}
@@ -214,7 +214,7 @@ func (r *Run) probeFirst(ctx context.Context, stage *stageRun, step *Step) (Prob
 			// The steps that follow find out.
 			return Done, end
 		case probed == Done:
-			if _, err := r.emit(Event{Type: StepSkipped, Stage: stage.id, Step: step.ID, Node: step.Node}); err != nil {
+			if _, err := r.recorder.emit(Event{Type: StepSkipped, Stage: stage.id, Step: step.ID, Node: step.Node}); err != nil {
 				end.outcome, end.err = OutcomeStopped, err
 			}
 		}
@@ -231,13 +231,13 @@ func (r *Run) probeFirst(ctx context.Context, stage *stageRun, step *Step) (Prob
 	}
 	switch {
 	case err != nil:
-		end.err, end.outcome = err, r.failureOutcome(ctx, err)
+		end.err, end.outcome = err, failureOutcome(ctx, err)
 		if before.Status == StatusUnknown {
 			end.outcome = OutcomeUnknown
 		}
 		return probed, r.fail(stage, end)
 	case probed == Done:
-		if _, err := r.emit(Event{Type: StepSkipped, Stage: stage.id, Step: step.ID, Node: step.Node}); err != nil {
+		if _, err := r.recorder.emit(Event{Type: StepSkipped, Stage: stage.id, Step: step.ID, Node: step.Node}); err != nil {
 			end.outcome, end.err = OutcomeStopped, err
 		}
 	case probed == Unknown && step.Effect != remote.Read:
@@ -268,10 +268,10 @@ func (r *Run) probe(ctx context.Context, stage *stageRun, step *Step, ask func(c
 	}
 	e := Event{Type: StepProbed, Stage: stage.id, Step: step.ID, Node: step.Node, Probed: probed}
 	if err != nil {
-		e.Probed, e.Error = Unknown, r.safe(step, err)
+		e.Probed, e.Error = Unknown, safeError(step, err)
 		err = fmt.Errorf("probing: %w", err)
 	}
-	if _, errEmit := r.emit(e); errEmit != nil && err == nil {
+	if _, errEmit := r.recorder.emit(e); errEmit != nil && err == nil {
 		err = errEmit
 	}
 	return e.Probed, err
@@ -288,25 +288,25 @@ func broken(err error) bool {
 // that this node did before was over.
 func (r *Run) guard(ctx context.Context, stage *stageRun, step *Step, began time.Time) error {
 	if step.Effect != remote.Read {
-		if err := r.held.Check(ctx); err != nil {
+		if err := r.lease.held.Check(ctx); err != nil {
 			return fmt.Errorf("the lock: %w", err)
 		}
 		maxAge := FreshFor
 		if step.Effect == remote.Destroy {
 			maxAge = 0
 		}
-		enough, err := r.lookAt(ctx, step.Look, stage.nodes, began)
+		enough, err := r.facts.lookAt(ctx, step.Look, stage.nodes, began)
 		if err != nil {
 			return fmt.Errorf("inspecting %v: %w", step.Look, err)
 		}
 		if !enough {
-			if err := r.refreshSince(ctx, maxAge, began, stage.nodes); err != nil {
+			if err := r.facts.refreshSince(ctx, maxAge, began, stage.nodes); err != nil {
 				return fmt.Errorf("refreshing the cluster state: %w", err)
 			}
 		}
 	}
-	findings, err := r.ask(step.Guards)
-	r.emitFindings(stage.id, step, findings)
+	findings, err := r.facts.ask(step.Guards)
+	r.recorder.emitFindings(stage.id, step, findings)
 	if err != nil {
 		return err
 	}
@@ -317,13 +317,13 @@ func (r *Run) guard(ctx context.Context, stage *stageRun, step *Step, began time
 // seen, reality is asked once. last says that it is not to be done once more.
 func (r *Run) act(ctx context.Context, stage *stageRun, step *Step, last bool) stepEnd {
 	end := stepEnd{step: step}
-	if _, err := r.emit(Event{Type: StepIntent, Stage: stage.id, Step: step.ID, Node: step.Node,
+	if _, err := r.recorder.emit(Event{Type: StepIntent, Stage: stage.id, Step: step.ID, Node: step.Node,
 		Effect: step.Effect, Text: step.Title}); err != nil {
 		end.outcome, end.err = OutcomeStopped, err
 		return r.fail(stage, end)
 	}
-	if !r.replicateIntent(ctx, step) {
-		_, _ = r.emit(Event{Type: Warning, Stage: stage.id, Step: step.ID, Node: step.Node, Text: msg.M("engine.mirror-behind")})
+	if !r.recorder.replicateIntent(ctx, step) {
+		_, _ = r.recorder.emit(Event{Type: Warning, Stage: stage.id, Step: step.ID, Node: step.Node, Text: msg.M("engine.mirror-behind")})
 	}
 	x := &Exec{run: r, stage: stage.id, step: step, phase: inDo}
 	_, err := protect("do of step "+step.ID, func() (struct{}, error) {
@@ -335,7 +335,7 @@ func (r *Run) act(ctx context.Context, stage *stageRun, step *Step, last bool) s
 	}
 	begun, open, lost := x.unsettled()
 	end.err = err
-	end.outcome = r.failureOutcome(ctx, err)
+	end.outcome = failureOutcome(ctx, err)
 	end.changed = step.Effect != remote.Read && !(begun == 0 && nothingSent(err))
 	if !doubtful(step, begun, open, err) {
 		return r.fail(stage, end)
@@ -407,7 +407,7 @@ func (r *Run) prove(ctx context.Context, stage *stageRun, step *Step) stepEnd {
 			}
 		}
 		if err != nil {
-			end.err, end.outcome = fmt.Errorf("verifying: %w", err), r.failureOutcome(ctx, err)
+			end.err, end.outcome = fmt.Errorf("verifying: %w", err), failureOutcome(ctx, err)
 			if broken(err) && ctx.Err() == nil && step.Effect != remote.Read {
 				// It was done, and what came of it was not seen.
 				end.outcome = OutcomeUnknown
@@ -415,7 +415,7 @@ func (r *Run) prove(ctx context.Context, stage *stageRun, step *Step) stepEnd {
 			return r.fail(stage, end)
 		}
 	}
-	if _, err := r.emit(Event{Type: StepDone, Stage: stage.id, Step: step.ID, Node: step.Node, Effect: step.Effect}); err != nil {
+	if _, err := r.recorder.emit(Event{Type: StepDone, Stage: stage.id, Step: step.ID, Node: step.Node, Effect: step.Effect}); err != nil {
 		end.outcome, end.err = OutcomeStopped, err
 	}
 	return end
@@ -423,15 +423,15 @@ func (r *Run) prove(ctx context.Context, stage *stageRun, step *Step) stepEnd {
 
 // dryStep says what would run.
 func (r *Run) dryStep(stage *stageRun, step *Step) stepEnd {
-	findings, err := r.ask(step.Guards)
-	r.emitFindings(stage.id, step, findings)
+	findings, err := r.facts.ask(step.Guards)
+	r.recorder.emitFindings(stage.id, step, findings)
 	if err != nil {
 		return r.fail(stage, stepEnd{step: step, outcome: OutcomeFailed, err: err})
 	}
-	_, _ = r.emit(Event{Type: WouldRun, Stage: stage.id, Step: step.ID, Node: step.Node, Effect: step.Effect, Text: step.Title})
+	_, _ = r.recorder.emit(Event{Type: WouldRun, Stage: stage.id, Step: step.ID, Node: step.Node, Effect: step.Effect, Text: step.Title})
 	for _, c := range step.Commands {
 		red := newRedactor(step.secrets()...)
-		_, _ = r.emit(Event{Type: WouldRun, Stage: stage.id, Step: step.ID, Node: c.Node,
+		_, _ = r.recorder.emit(Event{Type: WouldRun, Stage: stage.id, Step: step.ID, Node: c.Node,
 			Effect: c.Command.Effect, Line: clip(red.safe(c.Command.Line()))})
 	}
 	return stepEnd{step: step}

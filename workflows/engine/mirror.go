@@ -77,15 +77,15 @@ type copyOn struct {
 
 // startMirror begins to copy a run to the nodes of its plan.
 func (r *Run) startMirror(keeper Mirror) {
-	if keeper == nil || r.dry || r.journal == nil {
+	if keeper == nil || r.dry || r.recorder.journal == nil {
 		return
 	}
-	m := &mirror{run: r, keeper: keeper, changed: make(chan struct{}), size: r.journal.size}
+	m := &mirror{run: r, keeper: keeper, changed: make(chan struct{}), size: r.recorder.journal.size}
 	for _, node := range r.plan.nodes() {
 		m.nodes = append(m.nodes, &copyOn{node: node})
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	m.cancel, r.mirror = cancel, m
+	m.cancel, r.recorder.mirror = cancel, m
 	for _, n := range m.nodes {
 		m.wg.Go(func() { m.keep(ctx, n) })
 	}
@@ -131,7 +131,7 @@ func (m *mirror) keep(ctx context.Context, n *copyOn) {
 			m.mu.Lock()
 			n.warned = true
 			m.mu.Unlock()
-			_, _ = m.run.emit(Event{Type: Warning, Node: n.node, Text: msg.M("engine.mirror-failed", "node", n.node),
+			_, _ = m.run.recorder.emit(Event{Type: Warning, Node: n.node, Text: msg.M("engine.mirror-failed", "node", n.node),
 				Error: clip(remote.Clean(err.Error()))})
 		}
 		pause = min(max(2*pause, time.Second), mirrorPause)
@@ -294,7 +294,7 @@ func (m *mirror) exchange(ctx context.Context, node string, c remote.Command, in
 	}
 	timed, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
-	res, err := m.run.sendFenced(timed, conn, node, c, s)
+	res, err := m.run.lease.sendFenced(timed, conn, node, c, s)
 	if err != nil {
 		return 0, "", err
 	}
@@ -309,10 +309,10 @@ func (m *mirror) exchange(ctx context.Context, node string, c remote.Command, in
 
 // replicateIntent waits until a node has the journal up to a step's intent: if this machine is lost, resume and rollback
 // take a change without an intent for somebody else's. It is false if the step needs a copy on another node and has none.
-func (r *Run) replicateIntent(ctx context.Context, step *Step) bool {
-	r.emitting.Lock() // Approve may start the mirror during a step.
-	m := r.mirror
-	r.emitting.Unlock()
+func (rec *recorder) replicateIntent(ctx context.Context, step *Step) bool {
+	rec.emitting.Lock() // Approve may start the mirror during a step.
+	m := rec.mirror
+	rec.emitting.Unlock()
 	if m == nil || step.Effect == remote.Read && !step.NeedsCopy {
 		return true
 	}

@@ -60,7 +60,7 @@ func (r *Run) heedOthers(ctx context.Context) (end func()) {
 			}
 			if _, err := os.Lstat(path); err == nil {
 				r.Stop()
-				_, _ = r.emit(Event{Type: Warning, Text: msg.M("runs.asked-to-stop")})
+				_, _ = r.recorder.emit(Event{Type: Warning, Text: msg.M("runs.asked-to-stop")})
 				return
 			}
 		}

@@ -25,18 +25,15 @@ func Resume(ctx context.Context, o Options, runID string) (*Run, error) {
 	if !isFileName(runID) {
 		return nil, fmt.Errorf("run %q: no such run: %w", runID, os.ErrNotExist)
 	}
-	r.id = runID
 	if _, err := os.Stat(filepath.Join(o.Dir, runID)); err != nil {
 		return nil, fmt.Errorf("run %s: %w", runID, err)
 	}
-	if !r.dry {
-		r.dir = filepath.Join(o.Dir, r.id)
-	}
+	r.setID(runID, o.Dir)
 	if err := r.acquire(ctx, o); err != nil {
 		return nil, err
 	}
 	if err := r.restore(ctx, o); err != nil {
-		return nil, errors.Join(err, r.release())
+		return nil, errors.Join(err, r.lease.release())
 	}
 	r.launch(ctx, o.Mirror)
 	return r, nil
@@ -58,16 +55,16 @@ func (r *Run) restore(ctx context.Context, o Options) error {
 	if err := r.checkUndone(o.Dir, true); err != nil {
 		return err
 	}
-	r.seq = r.state.LastSeq
+	r.recorder.seq = r.state.LastSeq
 	if r.state.Outcome == OutcomeDone {
 		return fmt.Errorf("%w: %s", ErrRunDone, r.id)
 	}
 	if why := r.state.Overtaken; !why.Zero() {
 		return &OvertakenError{Run: r.id, Why: why}
 	}
-	given := r.approval
+	given := r.facts.approval
 	r.state.approve(&given, false)
-	r.approval = r.state.Typed
+	r.facts.approval = r.state.Typed
 	if err := r.confirmed(); err != nil {
 		return err
 	}
@@ -78,7 +75,7 @@ func (r *Run) restore(ctx context.Context, o Options) error {
 			return nil
 		}
 		if err = o.Origin.write(r.dir); err == nil {
-			r.journal, err = openJournal(r.dir, journal.size, o.openJournal)
+			r.recorder.journal, err = openJournal(r.dir, journal.size, o.openJournal)
 		}
 		return err
 	}
@@ -97,15 +94,15 @@ func (r *Run) restore(ctx context.Context, o Options) error {
 	if err != nil {
 		return err
 	}
-	r.feed.history(journal.events)
-	if _, err := r.emit(r.opening(RunResumed)); err != nil {
-		return errors.Join(err, r.closeFiles())
+	r.recorder.feed.history(journal.events)
+	if _, err := r.recorder.emit(r.opening(RunResumed)); err != nil {
+		return errors.Join(err, r.recorder.closeFiles())
 	}
 	r.noteLease()
 	r.noteVersion(began, other)
 	if journal.torn {
-		_, _ = r.emit(Event{Type: Warning, Text: msg.M("engine.torn-line")})
+		_, _ = r.recorder.emit(Event{Type: Warning, Text: msg.M("engine.torn-line")})
 	}
-	r.emitFindings("", nil, findings)
+	r.recorder.emitFindings("", nil, findings)
 	return nil
 }

@@ -2,10 +2,9 @@ package engine
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
-	"sync"
+	"path/filepath"
 	"time"
 )
 
@@ -58,19 +57,15 @@ type Run struct {
 	plan    Plan
 	conns   Conns
 	dry     bool
-	onEvent func(Event)
 	now     func() time.Time
 	version string
 
 	operator *Operator
-	approval Approval
 	state    State // of the parts that ran before
-	feed     *Feed
-	panes    map[string]*pane
+	recorder recorder
 	values   values
 	facts    facts
-	held     Held
-	mirror   *mirror
+	lease    runLease
 	jobs     Jobs
 	asker    Asker
 	book     jobBook
@@ -79,11 +74,6 @@ type Run struct {
 	strangers strangers
 	control   control
 	ahead     *ahead // nil for a run that was approved before it began
-
-	emitting sync.Mutex // order of events: journal, feed, OnEvent
-	seq      uint64
-	journal  *journal // nil in a dry run
-	ioErr    error    // the first error of the journal, or a panic of OnEvent
 
 	done   chan struct{}
 	result Result
@@ -108,79 +98,53 @@ func newRun(o Options) (*Run, error) {
 		return nil, fmt.Errorf("%w: the plan was altered after it was built", ErrPlanStale)
 	}
 	r := &Run{
-		plan: p, conns: o.Conns, jobs: o.Jobs, asker: o.Asker, dry: o.DryRun, onEvent: o.OnEvent, now: o.Now, version: o.Version,
-		operator: IdentifyOperator(o.SSHUsers),
-		approval: Approval{Confirm: o.Approval.Confirm, Overrides: maps.Clone(o.Approval.Overrides), TakeOver: o.Approval.TakeOver},
-		state:    Replay(nil), feed: newFeed(p.nodes()), panes: map[string]*pane{},
+		plan: p, conns: o.Conns, jobs: o.Jobs, asker: o.Asker, dry: o.DryRun, now: o.Now, version: o.Version,
+		operator: IdentifyOperator(o.SSHUsers), state: Replay(nil),
 		values: values{all: map[string]string{}}, control: newControl(), done: make(chan struct{}),
 	}
 	if r.now == nil {
 		r.now = time.Now
 	}
+	r.recorder = recorder{now: r.now, onEvent: o.OnEvent, lease: &r.lease, feed: newFeed(p.nodes()), panes: map[string]*pane{}}
+	r.facts = facts{plan: &r.plan, now: r.now, approval: Approval{
+		Confirm: o.Approval.Confirm, Overrides: maps.Clone(o.Approval.Overrides), TakeOver: o.Approval.TakeOver,
+	}}
 	return r, nil
+}
+
+// setID names the run, and its folder among those of all runs.
+func (r *Run) setID(id, runs string) {
+	r.id, r.recorder.run = id, id
+	if !r.dry {
+		r.dir = filepath.Join(runs, id)
+	}
 }
 
 // confirmed checks that the cluster's name was typed, if the plan destroys.
 func (r *Run) confirmed() error {
-	if r.dry || !r.plan.Destroys() || r.approval.Confirm == r.plan.Cluster {
+	if r.dry || !r.plan.Destroys() || r.facts.approval.Confirm == r.plan.Cluster {
 		return nil
 	}
 	return fmt.Errorf("%w: the plan is destructive; confirm it with the exact cluster name", ErrNotConfirmed)
 }
 
-// acquire checks the folder of the runs and takes the lease.
+// acquire takes the lease, unless the run is dry.
 func (r *Run) acquire(ctx context.Context, o Options) error {
 	if r.dry {
 		return nil
 	}
-	if err := prepareDir(o.Dir); err != nil {
-		return err
-	}
-	lease := o.Lease
-	if lease == nil {
-		lease = LocalLease{Dir: o.Dir}
-	}
-	held, err := lease.Acquire(ctx, newHolder(r.plan.Cluster, r.id, r.now()))
-	if err != nil {
-		return err
-	}
-	r.held = held
-	return nil
+	return r.lease.acquire(ctx, o, newHolder(r.plan.Cluster, r.id, r.now()))
 }
 
-// noteLease journals from whom the lease was taken over, and on which nodes it
-// could not be taken.
+// noteLease journals the lease's notes.
 func (r *Run) noteLease() {
-	if held, ok := r.held.(fencedHeld); ok {
-		for _, m := range held.notes() {
-			_, _ = r.emit(Event{Type: Warning, Text: m})
-		}
+	for _, m := range r.lease.notes() {
+		_, _ = r.recorder.emit(Event{Type: Warning, Text: m})
 	}
-}
-
-func (r *Run) release() error {
-	if r.held == nil {
-		return nil
-	}
-	err := r.held.Release()
-	r.held = nil
-	return err
-}
-
-func (r *Run) closeFiles() error {
-	var errs []error
-	if r.journal != nil {
-		errs = append(errs, r.journal.close())
-		r.journal = nil
-	}
-	for _, p := range r.panes {
-		errs = append(errs, p.close())
-	}
-	return errors.Join(errs...)
 }
 
 func (r *Run) opening(t EventType) Event {
-	approval := r.approval
+	approval := r.facts.approval
 	return Event{Type: t, Schema: EventSchema, Hash: r.plan.Hash, Version: r.version,
 		Approval: &approval, Operator: r.operator, DryRun: r.dry, Text: r.plan.Title}
 }
@@ -188,11 +152,11 @@ func (r *Run) opening(t EventType) Event {
 // launch starts the run's goroutine, which ends with Done.
 func (r *Run) launch(ctx context.Context, mirror Mirror) {
 	for _, node := range r.plan.nodes() {
-		p := &pane{node: node, feed: r.feed, now: r.now}
+		p := &pane{node: node, feed: r.recorder.feed, now: r.now}
 		if r.dir != "" {
 			p.path = transcriptPath(r.dir, node)
 		}
-		r.panes[node] = p
+		r.recorder.panes[node] = p
 	}
 	if r.ahead == nil {
 		r.startMirror(mirror)
@@ -216,14 +180,14 @@ func (r *Run) ID() string { return r.id }
 func (r *Run) Dir() string { return r.dir }
 
 // Feed is what can be seen of the run.
-func (r *Run) Feed() *Feed { return r.feed }
+func (r *Run) Feed() *Feed { return r.recorder.feed }
 
 // Since is Feed().Since.
-func (r *Run) Since(seq uint64, max int) ([]Event, uint64) { return r.feed.Since(seq, max) }
+func (r *Run) Since(seq uint64, max int) ([]Event, uint64) { return r.recorder.feed.Since(seq, max) }
 
 // Output is Feed().Output.
 func (r *Run) Output(node string, seq uint64, max int) ([]OutputLine, uint64) {
-	return r.feed.Output(node, seq, max)
+	return r.recorder.feed.Output(node, seq, max)
 }
 
 // Done is closed when the run has ended and its lease is released.

@@ -26,17 +26,16 @@ func Start(ctx context.Context, o Options) (*Run, error) {
 	if err := r.confirmed(); err != nil && r.ahead == nil {
 		return nil, err
 	}
-	if r.id, err = newRunID(o.Plan); err != nil {
+	id, err := newRunID(o.Plan)
+	if err != nil {
 		return nil, err
 	}
-	if !r.dry {
-		r.dir = filepath.Join(o.Dir, r.id)
-	}
+	r.setID(id, o.Dir)
 	if err := r.acquire(ctx, o); err != nil {
 		return nil, err
 	}
 	if err := r.replan(o); err != nil {
-		return nil, errors.Join(err, r.release())
+		return nil, errors.Join(err, r.lease.release())
 	}
 	if !r.plan.FactsAt.After(r.now()) { // otherwise a clock was set
 		r.facts.whole, r.facts.collected = r.plan.FactsAt, r.plan.FactsAt
@@ -49,13 +48,13 @@ func Start(ctx context.Context, o Options) (*Run, error) {
 		err = r.create(o)
 	}
 	if err == nil {
-		_, err = r.emit(r.opening(RunStarted))
+		_, err = r.recorder.emit(r.opening(RunStarted))
 	}
 	if err != nil {
 		return nil, r.discard(err)
 	}
 	r.noteLease()
-	r.emitFindings("", nil, findings)
+	r.recorder.emitFindings("", nil, findings)
 	r.launch(ctx, o.Mirror)
 	return r, nil
 }
@@ -90,10 +89,10 @@ func IsRunOf(id, procedure string) bool { return strings.Contains(id, "-"+proced
 
 // admitPlan asks the plan's guards on fresh facts.
 func (r *Run) admitPlan(ctx context.Context) ([]Finding, error) {
-	if err := r.refresh(ctx, FreshFor, nil); err != nil {
+	if err := r.facts.refresh(ctx, FreshFor, nil); err != nil {
 		return nil, fmt.Errorf("refreshing the cluster state: %w", err)
 	}
-	findings, err := r.ask(r.plan.Checks)
+	findings, err := r.facts.ask(r.plan.Checks)
 	if err != nil {
 		return nil, err
 	}
@@ -119,7 +118,7 @@ func (r *Run) create(o Options) error {
 	if err := syncDir(filepath.Dir(r.dir)); err != nil {
 		return fmt.Errorf("%w: %w", ErrStateDir, err)
 	}
-	if r.journal, err = openJournal(r.dir, 0, o.openJournal); err != nil {
+	if r.recorder.journal, err = openJournal(r.dir, 0, o.openJournal); err != nil {
 		return fmt.Errorf("%w: %w", ErrStateDir, err)
 	}
 	return nil
@@ -128,7 +127,7 @@ func (r *Run) create(o Options) error {
 // discard takes back what Start had made before it was refused: the folder
 // that this very call created, and the lease.
 func (r *Run) discard(cause error) error {
-	errs := []error{cause, r.closeFiles()}
+	errs := []error{cause, r.recorder.closeFiles()}
 	if !r.dry {
 		for _, name := range []string{journalFile, reserveFile, originFile, planFile} {
 			if err := os.Remove(filepath.Join(r.dir, name)); err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -139,5 +138,5 @@ func (r *Run) discard(cause error) error {
 			errs = append(errs, err)
 		}
 	}
-	return errors.Join(append(errs, r.release())...)
+	return errors.Join(append(errs, r.lease.release())...)
 }

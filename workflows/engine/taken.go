@@ -55,31 +55,16 @@ func (r *Run) compareTaken(ctx context.Context) error {
 	if !r.state.Taken || r.plan.Taken == nil {
 		return nil
 	}
-	if err := r.refresh(ctx, FreshFor, nil); err != nil {
+	if err := r.facts.refresh(ctx, FreshFor, nil); err != nil {
 		return fmt.Errorf("refreshing the cluster state: %w", err)
 	}
-	unseen, err := r.compare(r.plan.nodes())
+	unseen, err := r.facts.compare(r.plan.nodes())
 	r.strangers.nodes = unseen
 	return err
 }
 
-func (r *Run) compare(nodes []string) (unseen []string, err error) {
-	r.facts.mu.Lock()
-	defer r.facts.mu.Unlock()
-	found, err := protect("comparing the run with its nodes", func() (Finding, error) {
-		f, silent := r.plan.Taken(nodes)
-		unseen = silent
-		return f, nil
-	})
-	if err != nil {
-		return nodes, err
-	}
-	return unseen, refusal("", []Finding{found})
-}
-
 // introduce compares what a step does on nodes that could not be looked at before.
-func (r *Run) introduce(ctx context.Context, step *Step) error {
-	s := &r.strangers
+func (s *strangers) introduce(ctx context.Context, f *facts, step *Step) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var nodes []string
@@ -91,10 +76,10 @@ func (r *Run) introduce(ctx context.Context, step *Step) error {
 	if len(nodes) == 0 {
 		return nil
 	}
-	if err := r.refresh(ctx, 0, nodes); err != nil {
+	if err := f.refresh(ctx, 0, nodes); err != nil {
 		return fmt.Errorf("inspecting %v: %w", nodes, err)
 	}
-	unseen, err := r.compare(nodes)
+	unseen, err := f.compare(nodes)
 	switch {
 	case err != nil:
 		return err

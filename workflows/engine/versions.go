@@ -51,7 +51,7 @@ func (r *Run) goOnWith(stored Plan) (other []msg.Msg, err error) {
 // noteVersion journals which steps this version does in another way than the one that began the run.
 func (r *Run) noteVersion(began string, other []msg.Msg) {
 	if len(other) > 0 {
-		_, _ = r.emit(Event{Type: Warning, Text: msg.M("engine.newer-version", "began", began, "now", r.version, "steps", other)})
+		_, _ = r.recorder.emit(Event{Type: Warning, Text: msg.M("engine.newer-version", "began", began, "now", r.version, "steps", other)})
 	}
 }
 
