@@ -10,6 +10,19 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 )
 
+// vaultCheck checks Vault's side of a login: the lockout, and the policies, identity groups, token and OIDC clients that
+// the user gets with what the directory has told.
+type vaultCheck struct {
+	user, node       string
+	config           Config
+	mount            *Mount
+	client, provider string // see Request
+	out              *reporter
+	directory        *directoryCheck
+
+	access access
+}
+
 // access is what Vault gives the user after a login.
 type access struct {
 	token    tokenSettings
@@ -49,62 +62,58 @@ func (a access) listPolicies() []string {
 
 func omitDefault(policies []string) []string { return subtract(policies, []string{defaultPolicy}) }
 
-func (c *checker) readMapping(ctx context.Context, kind, name string) (mapping, error) {
+func (v *vaultCheck) readMapping(ctx context.Context, kind, name string) (mapping, error) {
 	if name == "" {
 		return mapping{}, nil
 	}
-	if !c.Config.CaseSensitiveNames {
+	if !v.config.CaseSensitiveNames {
 		name = strings.ToLower(name)
 	}
-	return readData[mapping](ctx, c.Mount, c.Mount.locate(kind, name))
-}
-
-func (c *checker) giveUpOnVault(err error) bool {
-	return c.giveUp(msg.M("ldap.unknown.vault"), err.Error())
+	return readData[mapping](ctx, v.mount, v.mount.locate(kind, name))
 }
 
 // findPolicies reads the policies that the mount gives to every login, to the user and to each group.
-func (c *checker) findPolicies(ctx context.Context) bool {
-	user, err := c.readMapping(ctx, "users", c.User)
+func (v *vaultCheck) findPolicies(ctx context.Context) bool {
+	user, err := v.readMapping(ctx, "users", v.user)
 	if err == nil {
-		c.access.token, err = readData[tokenSettings](ctx, c.Mount, c.Mount.locate("config"))
+		v.access.token, err = readData[tokenSettings](ctx, v.mount, v.mount.locate("config"))
 	}
 	if err != nil {
-		return c.giveUpOnVault(err)
+		return v.out.giveUpOnVault(err)
 	}
-	c.groups = append(c.groups, strings.FieldsFunc(user.Groups, func(r rune) bool { return r == ',' })...)
-	if len(c.groups) > maxGroups {
-		return c.giveUp(msg.M("ldap.unknown.too-many", "limit", maxGroups))
+	v.directory.groups = append(v.directory.groups, strings.FieldsFunc(user.Groups, func(r rune) bool { return r == ',' })...)
+	if len(v.directory.groups) > maxGroups {
+		return v.out.giveUp(msg.M("ldap.unknown.too-many", "limit", maxGroups))
 	}
 	policies := user.Policies
-	for _, name := range c.groups {
-		group, err := c.readMapping(ctx, "groups", name)
+	for _, name := range v.directory.groups {
+		group, err := v.readMapping(ctx, "groups", name)
 		if err != nil {
-			return c.giveUpOnVault(err)
+			return v.out.giveUpOnVault(err)
 		}
 		policies = append(policies, group.Policies...)
 	}
-	c.access.policies = policies
-	if policies = omitDefault(c.access.listPolicies()); len(policies) == 0 {
-		c.record(Warn, msg.M("ldap.step.policies.none", "mount", c.Mount.Path))
+	v.access.policies = policies
+	if policies = omitDefault(v.access.listPolicies()); len(policies) == 0 {
+		v.out.record(Warn, msg.M("ldap.step.policies.none", "mount", v.mount.Path))
 	} else {
-		c.record(Pass, msg.Raw(cleanLine(joinNames(policies))))
+		v.out.record(Pass, msg.Raw(cleanLine(joinNames(policies))))
 	}
 	return true
 }
 
 // findAliases finds the identity groups that the user would be in after a login.
-func (c *checker) findAliases(ctx context.Context) bool {
-	a := &c.access
+func (v *vaultCheck) findAliases(ctx context.Context) bool {
+	a := &v.access
 	a.groups = map[string]identity{}
 	var links []string
-	for _, name := range c.groups {
-		group, err := c.Mount.findByAlias(ctx, "group", name)
+	for _, name := range v.directory.groups {
+		group, err := v.mount.findByAlias(ctx, "group", name)
 		if err == nil {
-			err = c.addGroup(ctx, a.groups, group)
+			err = v.addGroup(ctx, a.groups, group)
 		}
 		if err != nil {
-			return c.giveUpOnVault(err)
+			return v.out.giveUpOnVault(err)
 		}
 		if group.ID == "" {
 			a.unaliased = append(a.unaliased, name)
@@ -112,30 +121,30 @@ func (c *checker) findAliases(ctx context.Context) bool {
 			links = append(links, name+" → "+group.Name)
 		}
 	}
-	if err := c.addEntity(ctx); err != nil {
-		return c.giveUpOnVault(err)
+	if err := v.addEntity(ctx); err != nil {
+		return v.out.giveUpOnVault(err)
 	}
 	switch {
 	case a.entity.Disabled:
-		return c.fail(finding{id: "entity-disabled", args: []any{"name", a.entity.Name}})
+		return v.out.fail(finding{id: "entity-disabled", args: []any{"name", a.entity.Name}})
 	case len(links) == 0:
-		c.record(Warn, msg.M("ldap.step.alias.none"))
+		v.out.record(Warn, msg.M("ldap.step.alias.none"))
 	default:
-		c.record(Pass, msg.Raw(cleanLine(joinNames(links))))
+		v.out.record(Pass, msg.Raw(cleanLine(joinNames(links))))
 	}
 	return true
 }
 
 // addEntity adds the user's entity, which exists after the first login, and its groups.
-func (c *checker) addEntity(ctx context.Context) (err error) {
-	if c.access.entity, err = c.Mount.findByAlias(ctx, "entity", c.entityName); err != nil {
+func (v *vaultCheck) addEntity(ctx context.Context) (err error) {
+	if v.access.entity, err = v.mount.findByAlias(ctx, "entity", v.directory.entityName); err != nil {
 		return err
 	}
-	return c.addGroupsByID(ctx, c.access.groups, c.access.entity.Groups)
+	return v.addGroupsByID(ctx, v.access.groups, v.access.entity.Groups)
 }
 
 // addGroup adds a group and those that it inherits.
-func (c *checker) addGroup(ctx context.Context, groups map[string]identity, group identity) error {
+func (v *vaultCheck) addGroup(ctx context.Context, groups map[string]identity, group identity) error {
 	if _, seen := groups[group.ID]; seen || group.ID == "" {
 		return nil
 	}
@@ -143,15 +152,15 @@ func (c *checker) addGroup(ctx context.Context, groups map[string]identity, grou
 		return msg.Error{Msg: msg.M("ldap.unknown.too-many", "limit", 2*maxGroups)}
 	}
 	groups[group.ID] = group
-	return c.addGroupsByID(ctx, groups, group.Parents)
+	return v.addGroupsByID(ctx, groups, group.Parents)
 }
 
-func (c *checker) addGroupsByID(ctx context.Context, groups map[string]identity, ids []string) error {
+func (v *vaultCheck) addGroupsByID(ctx context.Context, groups map[string]identity, ids []string) error {
 	for _, id := range ids {
-		group, err := readData[identity](ctx, c.Mount, "identity/group/id/"+url.PathEscape(id))
+		group, err := readData[identity](ctx, v.mount, "identity/group/id/"+url.PathEscape(id))
 		// A login recomputes membership of external groups, except those of other mounts.
-		if err == nil && (group.Type != "external" || group.Alias.Accessor != "" && group.Alias.Accessor != c.Mount.accessor) {
-			err = c.addGroup(ctx, groups, group)
+		if err == nil && (group.Type != "external" || group.Alias.Accessor != "" && group.Alias.Accessor != v.mount.accessor) {
+			err = v.addGroup(ctx, groups, group)
 		}
 		if err != nil {
 			return err
@@ -161,74 +170,74 @@ func (c *checker) addGroupsByID(ctx context.Context, groups map[string]identity,
 }
 
 // explainDenied names why no assignment admits the user.
-func (c *checker) explainDenied(ctx context.Context, clients string) bool {
-	if c.lacksGroups() {
-		return c.blameStep(c.noGroups)
+func (v *vaultCheck) explainDenied(ctx context.Context, clients string) bool {
+	if v.directory.lacksGroups() {
+		return v.out.blameStep(v.directory.noGroups)
 	}
-	f, err := c.findNearMiss(ctx, func(name string) (bool, error) {
+	f, err := v.findNearMiss(ctx, func(name string) (bool, error) {
 		groups := map[string]identity{}
-		group, err := c.Mount.findByAlias(ctx, "group", name)
+		group, err := v.mount.findByAlias(ctx, "group", name)
 		if err == nil {
-			err = c.addGroup(ctx, groups, group)
+			err = v.addGroup(ctx, groups, group)
 		}
-		return c.access.assigned.admits("", groups), err
+		return v.access.assigned.admits("", groups), err
 	})
 	switch {
 	case err != nil:
-		return c.giveUpOnVault(err)
+		return v.out.giveUpOnVault(err)
 	case f.id != "":
-	case len(c.access.unaliased) == len(c.groups):
-		f = finding{id: "no-alias", args: []any{"groups", joinNames(c.groups), "accessor", c.Mount.accessor, "client", clients}}
+	case len(v.access.unaliased) == len(v.directory.groups):
+		f = finding{id: "no-alias", args: []any{"groups", joinNames(v.directory.groups), "accessor", v.mount.accessor, "client", clients}}
 	default:
-		f = finding{id: "no-assignment", args: []any{"client", clients, "unaliased", joinNames(c.access.unaliased)}}
-		for _, id := range slices.Sorted(maps.Keys(c.access.groups)) {
-			f.evidence = append(f.evidence, c.access.groups[id].Name+": "+id)
+		f = finding{id: "no-assignment", args: []any{"client", clients, "unaliased", joinNames(v.access.unaliased)}}
+		for _, id := range slices.Sorted(maps.Keys(v.access.groups)) {
+			f.evidence = append(f.evidence, v.access.groups[id].Name+": "+id)
 		}
 	}
-	f.likely = c.viewDiffers
-	return c.deny(f)
+	f.likely = v.directory.viewDiffers
+	return v.deny(f)
 }
 
 // checkAnyPolicy is the last step if Vault has no OIDC client: only policies give access then.
-func (c *checker) checkAnyPolicy(ctx context.Context) bool {
-	if len(omitDefault(c.access.listPolicies())) > 0 {
-		c.record(Warn, msg.M("ldap.step.assignment.no-client"))
+func (v *vaultCheck) checkAnyPolicy(ctx context.Context) bool {
+	if len(omitDefault(v.access.listPolicies())) > 0 {
+		v.out.record(Warn, msg.M("ldap.step.assignment.no-client"))
 		return true
 	}
-	if c.lacksGroups() {
-		return c.blameStep(c.noGroups)
+	if v.directory.lacksGroups() {
+		return v.out.blameStep(v.directory.noGroups)
 	}
-	f, err := c.findNearMiss(ctx, func(name string) (bool, error) {
-		if m, err := c.readMapping(ctx, "groups", name); err != nil || len(omitDefault(m.Policies)) > 0 {
+	f, err := v.findNearMiss(ctx, func(name string) (bool, error) {
+		if m, err := v.readMapping(ctx, "groups", name); err != nil || len(omitDefault(m.Policies)) > 0 {
 			return true, err
 		}
-		group, err := c.Mount.findByAlias(ctx, "group", name)
+		group, err := v.mount.findByAlias(ctx, "group", name)
 		return len(omitDefault(group.Policies)) > 0, err
 	})
 	if err != nil {
-		return c.giveUpOnVault(err)
+		return v.out.giveUpOnVault(err)
 	}
 	if f.id == "" {
-		f = finding{id: "no-policy", args: []any{"groups", joinNames(c.groups), "mount", c.Mount.Path}}
+		f = finding{id: "no-policy", args: []any{"groups", joinNames(v.directory.groups), "mount", v.mount.Path}}
 	}
-	f.effect, f.likely = NoPolicy, c.viewDiffers
-	return c.fail(f)
+	f.effect, f.likely = NoPolicy, v.directory.viewDiffers
+	return v.out.fail(f)
 }
 
 // findNearMiss returns the fault of the first name that would give access, if Vault got it for the user.
-func (c *checker) findNearMiss(ctx context.Context, givesAccess func(name string) (bool, error)) (finding, error) {
-	c.findNestedGroups(ctx)
+func (v *vaultCheck) findNearMiss(ctx context.Context, givesAccess func(name string) (bool, error)) (finding, error) {
+	v.directory.findNestedGroups(ctx)
 	tried := map[string]bool{}
-	for _, name := range c.groups {
+	for _, name := range v.directory.groups {
 		tried[name] = true
 	}
-	for _, miss := range c.nearMisses {
+	for _, miss := range v.directory.nearMisses {
 		if tried[miss.name] || len(tried) > 4*maxGroups {
 			continue
 		}
 		tried[miss.name] = true
 		if ok, err := givesAccess(miss.name); ok || err != nil {
-			return finding{id: miss.cause, args: []any{"name", miss.name, "groups", joinNames(c.groups), "filter", nestedGroupFilter}}, err
+			return finding{id: miss.cause, args: []any{"name", miss.name, "groups", joinNames(v.directory.groups), "filter", nestedGroupFilter}}, err
 		}
 	}
 	return finding{}, nil

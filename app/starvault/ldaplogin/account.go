@@ -40,9 +40,9 @@ const (
 const permanentLock = "000001010000Z"
 
 // buildAccountQuery asks for the attributes that tell whether an account may bind.
-func (c *checker) buildAccountQuery(dn string) query {
+func (d *directoryCheck) buildAccountQuery(dn string) query {
 	attrs := []string{"pwdAccountLockedTime", "pwdChangedTime", "pwdGraceUseTime", "pwdPolicySubentry"}
-	if c.isActiveDirectory {
+	if d.isActiveDirectory {
 		attrs = []string{"userAccountControl", computedFlags, "accountExpires", "pwdLastSet", "badPwdCount"}
 	}
 	return query{base: dn, filter: anyEntry, baseOnly: true, attrs: attrs}
@@ -57,69 +57,69 @@ type accountState struct {
 }
 
 // checkAccount replaces Vault's bind as the user, which would need the password.
-func (c *checker) checkAccount(ctx context.Context) bool {
-	entries, err := c.search(ctx, c.buildAccountQuery(c.entry.DN))
+func (d *directoryCheck) checkAccount(ctx context.Context) bool {
+	entries, err := d.search(ctx, d.buildAccountQuery(d.entry.DN))
 	if err != nil {
-		return c.giveUp(msg.M("ldap.unknown.request"), err.Error())
+		return d.out.giveUp(msg.M("ldap.unknown.request"), err.Error())
 	}
 	state := accountState{unknown: true}
 	if len(entries) == 1 {
-		state = c.readAccountState(ctx, entries[0])
+		state = d.readAccountState(ctx, entries[0])
 	}
 	switch {
 	case state.fault != "":
-		return c.fail(finding{id: state.fault, evidence: state.evidence, likely: state.likely})
-	case len(entries) == 1 && c.lacksPassword(ctx, entries[0]):
+		return d.fail(finding{id: state.fault, evidence: state.evidence, likely: state.likely})
+	case len(entries) == 1 && d.lacksPassword(ctx, entries[0]):
 		// Likely only: a directory can pass the bind on to another server.
-		return c.fail(finding{id: noPassword, evidence: state.evidence, likely: true})
+		return d.fail(finding{id: noPassword, evidence: state.evidence, likely: true})
 	case state.unknown:
-		c.record(Unknown, msg.M("ldap.step.account.unknown"), state.evidence...)
+		d.out.record(Unknown, msg.M("ldap.step.account.unknown"), state.evidence...)
 	default:
-		c.record(Pass, msg.M("ldap.step.account"))
+		d.out.record(Pass, msg.M("ldap.step.account"))
 	}
 	return true
 }
 
 // lacksPassword reports whether an account was seen to have no password. It never asks for a password's hash.
-func (c *checker) lacksPassword(ctx context.Context, e *ldap.Entry) bool {
-	if c.isActiveDirectory {
+func (d *directoryCheck) lacksPassword(ctx context.Context, e *ldap.Entry) bool {
+	if d.isActiveDirectory {
 		return readNumber(e, "userAccountControl")&flagPasswordOptional != 0 && e.GetEqualFoldAttributeValue("pwdLastSet") == "0"
 	}
 	q := query{base: e.DN, filter: "(userPassword=*)", baseOnly: true, attrs: []string{noAttribute}}
-	if found, _ := c.dir.search(ctx, q); len(found) > 0 {
+	if found, _ := d.dir.search(ctx, q); len(found) > 0 {
 		return false
 	}
 	// Neither filter matches a hidden attribute on OpenLDAP. Another server may treat it as absent, so the account
 	// must also see that some entry other than its own has a password.
-	others := query{base: c.Config.UserDN, filter: q.filter, attrs: q.attrs, sizeLimit: 2}
+	others := query{base: d.config.UserDN, filter: q.filter, attrs: q.attrs, sizeLimit: 2}
 	q.filter = "(!" + q.filter + ")"
-	if found, _ := c.dir.search(ctx, q); len(found) > 0 {
-		found, _ = c.dir.search(ctx, others)
-		if slices.ContainsFunc(found, func(other *ldap.Entry) bool { return !isSameDN(other.DN, c.dir.boundAs) }) {
-			c.commands = append(c.commands, c.dir.formatSearch(q))
+	if found, _ := d.dir.search(ctx, q); len(found) > 0 {
+		found, _ = d.dir.search(ctx, others)
+		if slices.ContainsFunc(found, func(other *ldap.Entry) bool { return !isSameDN(other.DN, d.dir.boundAs) }) {
+			d.out.commands = append(d.out.commands, d.dir.formatSearch(q))
 			return true
 		}
 	}
-	c.note(msg.M("ldap.note.password-hidden"))
+	d.out.note(msg.M("ldap.note.password-hidden"))
 	return false
 }
 
-func (c *checker) readAccountState(ctx context.Context, e *ldap.Entry) accountState {
+func (d *directoryCheck) readAccountState(ctx context.Context, e *ldap.Entry) accountState {
 	switch {
-	case c.isActiveDirectory:
-		return judgeFlags(e, c.now)
+	case d.isActiveDirectory:
+		return judgeFlags(e, d.now)
 	case len(e.Attributes) == 0:
 		return accountState{unknown: true}
 	}
-	q := query{base: c.root, filter: "(objectClass=pwdPolicy)", attrs: []string{"pwdLockout", "pwdLockoutDuration", "pwdMaxAge", "pwdGraceAuthNLimit"}}
+	q := query{base: d.root, filter: "(objectClass=pwdPolicy)", attrs: []string{"pwdLockout", "pwdLockoutDuration", "pwdMaxAge", "pwdGraceAuthNLimit"}}
 	if dn := e.GetEqualFoldAttributeValue("pwdPolicySubentry"); dn != "" {
 		q.base, q.baseOnly = dn, true
 	}
 	var policy *ldap.Entry
-	if policies, err := c.dir.search(ctx, q); err == nil && len(policies) == 1 {
+	if policies, err := d.dir.search(ctx, q); err == nil && len(policies) == 1 {
 		policy = policies[0]
 	}
-	state := judgePolicy(e, policy, c.now)
+	state := judgePolicy(e, policy, d.now)
 	// Only cn=config names the default policy, so the directory's only one is assumed to be it.
 	state.likely = state.likely || !q.baseOnly && state.fault == passwordExpired
 	return state

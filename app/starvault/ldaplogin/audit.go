@@ -16,46 +16,56 @@ import (
 // auditPeriod is how far back logins are summarized.
 const auditPeriod = 24 * time.Hour
 
-// summarizeAudit adds the line that tells whether one user fails to log in or all do, and since when. It tells of the
+// auditCheck tells from Vault's audit log how earlier logins ended.
+type auditCheck struct {
+	user  string
+	mount *Mount // nil without a token
+	nodes []string
+	conns starvault.Conns
+	now   time.Time
+	out   *reporter
+}
+
+// summarize adds the line that tells whether one user fails to log in or all do, and since when. It tells of the
 // past, so it never changes the verdict.
-func (c *checker) summarizeAudit(ctx context.Context) {
-	c.step, c.commands = StepAudit, nil
-	if c.Mount == nil {
-		c.record(Unknown, msg.M("ldap.audit.no-token"))
+func (ac *auditCheck) summarize(ctx context.Context) {
+	ac.out.begin(StepAudit)
+	if ac.mount == nil {
+		ac.out.record(Unknown, msg.M("ldap.audit.no-token"))
 		return
 	}
 	var response struct{ Data map[string]auditDevice }
-	err := c.Mount.client.Get(ctx, "sys/audit", &response)
+	err := ac.mount.client.Get(ctx, "sys/audit", &response)
 	switch device, found := chooseAuditFile(response.Data); {
 	case starvault.StatusOf(err) == http.StatusForbidden:
-		c.record(Unknown, msg.M("ldap.audit.denied"))
+		ac.out.record(Unknown, msg.M("ldap.audit.denied"))
 	case err != nil:
-		c.record(Unknown, msg.M("ldap.audit.no-devices"), err.Error())
+		ac.out.record(Unknown, msg.M("ldap.audit.no-devices"), err.Error())
 	case len(response.Data) == 0:
-		c.record(Unknown, msg.M("ldap.audit.off"))
+		ac.out.record(Unknown, msg.M("ldap.audit.off"))
 	case !found:
-		c.record(Unknown, msg.M("ldap.audit.no-file-device"))
+		ac.out.record(Unknown, msg.M("ldap.audit.no-file-device"))
 	default:
-		c.recordAudit(c.searchAuditFiles(ctx, auditSearch{device: device, loginPath: "auth/" + c.Mount.Path + "/login/", since: c.now.Add(-auditPeriod)}))
+		ac.recordAudit(ac.searchAuditFiles(ctx, auditSearch{device: device, loginPath: "auth/" + ac.mount.Path + "/login/", since: ac.now.Add(-auditPeriod)}))
 	}
 }
 
 // searchAuditFiles reads all nodes, because only the active server writes the log, and the leader moves.
-func (c *checker) searchAuditFiles(ctx context.Context, query auditSearch) []auditSearch {
-	searches := slices.Repeat([]auditSearch{query}, len(c.Nodes))
-	for i, err := range remote.Each(c.Nodes, func(i int, node string) error {
-		conn, err := c.Conns.Conn(ctx, node)
+func (ac *auditCheck) searchAuditFiles(ctx context.Context, query auditSearch) []auditSearch {
+	searches := slices.Repeat([]auditSearch{query}, len(ac.nodes))
+	for i, err := range remote.Each(ac.nodes, func(i int, node string) error {
+		conn, err := ac.conns.Conn(ctx, node)
 		if err != nil {
 			return err
 		}
 		return searches[i].run(ctx, conn)
 	}) {
-		searches[i].node, searches[i].err = c.Nodes[i], err
+		searches[i].node, searches[i].err = ac.nodes[i], err
 	}
 	return searches
 }
 
-func (c *checker) recordAudit(searches []auditSearch) {
+func (ac *auditCheck) recordAudit(searches []auditSearch) {
 	var attempts []attempt
 	var searched, absent, failed, evidence []string
 	var path string
@@ -77,14 +87,14 @@ func (c *checker) recordAudit(searches []auditSearch) {
 	}
 	gaps := msg.M("ldap.audit.gaps", "absent", joinNames(absent), "failed", joinNames(failed), "truncated", truncated, "skipped", skipped)
 	if len(searched) == 0 && len(attempts) == 0 {
-		c.record(Unknown, msg.M("ldap.audit.nothing-read", "path", path, "gaps", gaps), evidence...)
+		ac.out.record(Unknown, msg.M("ldap.audit.nothing-read", "path", path, "gaps", gaps), evidence...)
 		return
 	}
-	result, summary := summarizeAttempts(attempts, foldName(c.User))
+	result, summary := summarizeAttempts(attempts, foldName(ac.user))
 	if result == Pass && (len(failed) > 0 || truncated) {
 		result = Unknown
 	}
-	c.record(result, msg.M("ldap.audit.searched", "summary", summary, "path", path, "nodes", joinNames(searched), "since", msg.Stamp(since), "gaps", gaps), evidence...)
+	ac.out.record(result, msg.M("ldap.audit.searched", "summary", summary, "path", path, "nodes", joinNames(searched), "since", msg.Stamp(since), "gaps", gaps), evidence...)
 }
 
 // summarizeAttempts describes the failures since the last success: of all users if several fail, or else of this one.

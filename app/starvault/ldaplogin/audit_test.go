@@ -49,9 +49,9 @@ func TestAuditSummary(t *testing.T) {
 		{"no file", []auditSearch{readAudit("a", "@end\n")}, Unknown, "no such file on a"},
 		{"a flood", []auditSearch{readAudit("a", file, strings.Repeat(good, maxPerFile))}, Unknown, "some were left out"},
 	} {
-		checker := &checker{Request: Request{User: "ALICE"}}
-		checker.recordAudit(c.searches)
-		step := checker.report.Steps[0]
+		check := &auditCheck{user: "ALICE", out: &reporter{}}
+		check.recordAudit(c.searches)
+		step := check.out.report.Steps[0]
 		if text := msg.New("en").S(step.Detail); step.Result != c.result || !strings.Contains(text, c.want) {
 			t.Errorf("%s: %s: %s", c.name, step.Result, text)
 		}

@@ -24,27 +24,27 @@ const (
 var rootQuery = query{filter: anyEntry, baseOnly: true, attrs: []string{"namingContexts", "defaultNamingContext", "supportedCapabilities"}}
 
 // connect tries the URLs in order. As in Vault, only a failure to connect moves on to the next.
-func (c *checker) connect(ctx context.Context) bool {
-	urls := strings.Split(c.Config.URL, ",")
+func (d *directoryCheck) connect(ctx context.Context) bool {
+	urls := strings.Split(d.config.URL, ",")
 	if len(urls) > maxURLs {
-		return c.giveUp(msg.M("ldap.unknown.request"), fmt.Sprintf("url: %d > %d", len(urls), maxURLs))
+		return d.out.giveUp(msg.M("ldap.unknown.request"), fmt.Sprintf("url: %d > %d", len(urls), maxURLs))
 	}
 	var evidence []string
 	fault, timedOut := CauseID("unreachable"), false // Vault may wait longer than novatui does
 	for i, address := range urls {
-		dir, err := openDirectory(ctx, c.Dial, c.Config, address)
+		dir, err := openDirectory(ctx, d.dial, d.config, address)
 		if err == nil {
-			c.dir = dir
-			return c.readRoot(ctx, evidence, urls[i+1:])
+			d.dir = dir
+			return d.readRoot(ctx, evidence, urls[i+1:])
 		}
 		evidence = append(evidence, fmt.Sprintf("%q: %v", address, err))
 		timedOut = timedOut || errors.Is(err, context.DeadlineExceeded)
 		isUntrusted := strings.Contains(err.Error(), "x509:") // go-ldap does not wrap the error of StartTLS
 		switch {
 		case isTunnelError(err):
-			return c.giveUp(msg.M("ldap.unknown.ssh"), evidence...)
-		case c.Config.Certificate == "" && strings.Contains(err.Error(), "unknown authority"):
-			return c.giveUp(msg.M("ldap.unknown.system-ca"), evidence...)
+			return d.out.giveUp(msg.M("ldap.unknown.ssh"), evidence...)
+		case d.config.Certificate == "" && strings.Contains(err.Error(), "unknown authority"):
+			return d.out.giveUp(msg.M("ldap.unknown.system-ca"), evidence...)
 		case errors.Is(err, errBadURL):
 			fault = "invalid-url"
 		case isUntrusted:
@@ -53,7 +53,7 @@ func (c *checker) connect(ctx context.Context) bool {
 			fault = "tls"
 		}
 	}
-	return c.fail(finding{id: fault, evidence: evidence, likely: timedOut})
+	return d.fail(finding{id: fault, evidence: evidence, likely: timedOut})
 }
 
 // isTunnelError reports whether SSH failed, rather than the node's attempt to connect. That tells nothing of the directory.
@@ -66,41 +66,41 @@ func isTunnelError(err error) bool {
 }
 
 // readRoot asks for the root DSE, which needs no bind: a server that hangs never gets a password.
-func (c *checker) readRoot(ctx context.Context, skipped, remaining []string) bool {
-	entries, err := c.dir.search(ctx, rootQuery)
+func (d *directoryCheck) readRoot(ctx context.Context, skipped, remaining []string) bool {
+	entries, err := d.dir.search(ctx, rootQuery)
 	if err != nil && resultCode(err) == 0 {
-		c.commands = []string{c.dir.formatSearch(rootQuery)}
-		evidence := slices.Concat(skipped, []string{err.Error()}, c.probeURLs(ctx, remaining))
+		d.out.commands = []string{d.dir.formatSearch(rootQuery)}
+		evidence := slices.Concat(skipped, []string{err.Error()}, d.probeURLs(ctx, remaining))
 		// Vault may wait longer than novatui did.
-		likely := errors.Is(err, context.DeadlineExceeded) && c.Config.timeout() == maxWait
-		return c.fail(finding{id: "not-responding", args: []any{"url", c.dir.url}, evidence: evidence, likely: likely})
+		likely := errors.Is(err, context.DeadlineExceeded) && d.config.timeout() == maxWait
+		return d.fail(finding{id: "not-responding", args: []any{"url", d.dir.url}, evidence: evidence, likely: likely})
 	}
-	c.root = c.Config.UserDN
+	d.root = d.config.UserDN
 	if len(entries) == 1 {
 		contexts := entries[0].GetEqualFoldAttributeValues("namingContexts")
-		if i := slices.IndexFunc(contexts, func(dn string) bool { return dn != "" && isWithin(c.Config.UserDN, dn) }); i >= 0 {
-			c.root = contexts[i]
+		if i := slices.IndexFunc(contexts, func(dn string) bool { return dn != "" && isWithin(d.config.UserDN, dn) }); i >= 0 {
+			d.root = contexts[i]
 		} else if len(contexts) > 0 {
-			c.root = cmp.Or(entries[0].GetEqualFoldAttributeValue("defaultNamingContext"), contexts[0])
+			d.root = cmp.Or(entries[0].GetEqualFoldAttributeValue("defaultNamingContext"), contexts[0])
 		}
-		c.isActiveDirectory = slices.Contains(entries[0].GetEqualFoldAttributeValues("supportedCapabilities"), activeDirectoryCapability)
+		d.isActiveDirectory = slices.Contains(entries[0].GetEqualFoldAttributeValues("supportedCapabilities"), activeDirectoryCapability)
 	}
-	if c.Config.Certificate == "" && !c.Config.InsecureTLS && (c.Config.StartTLS || strings.HasPrefix(c.dir.url, "ldaps:")) {
-		c.note(msg.M("ldap.note.system-ca"))
+	if d.config.Certificate == "" && !d.config.InsecureTLS && (d.config.StartTLS || strings.HasPrefix(d.dir.url, "ldaps:")) {
+		d.out.note(msg.M("ldap.note.system-ca"))
 	}
 	if len(skipped) > 0 {
-		c.record(Warn, msg.M("ldap.step.connect.later", "url", c.dir.url), skipped...)
+		d.out.record(Warn, msg.M("ldap.step.connect.later", "url", d.dir.url), skipped...)
 	} else {
-		c.record(Pass, msg.M("ldap.step.connect", "url", c.dir.url))
+		d.out.record(Pass, msg.M("ldap.step.connect", "url", d.dir.url))
 	}
 	return true
 }
 
 // probeURLs tells of each server whether it responds.
-func (c *checker) probeURLs(ctx context.Context, urls []string) []string {
+func (d *directoryCheck) probeURLs(ctx context.Context, urls []string) []string {
 	lines := make([]string, len(urls))
 	for i, err := range remote.Each(urls, func(_ int, address string) error {
-		dir, err := openDirectory(ctx, c.Dial, c.Config, address)
+		dir, err := openDirectory(ctx, d.dial, d.config, address)
 		if err != nil {
 			return err
 		}
@@ -118,49 +118,49 @@ func (c *checker) probeURLs(ctx context.Context, urls []string) []string {
 }
 
 // bindAccount is the only place that sends a password.
-func (c *checker) bindAccount(ctx context.Context) bool {
-	service := c.Config.BindDN
-	isService := service != "" && isSameDN(c.Account.DN, service)
-	c.viewDiffers = !isService // without a service account, Vault searches as the user
-	if c.Account.password == nil {
-		c.record(Unknown, msg.M("ldap.step.bind.anonymous"))
+func (d *directoryCheck) bindAccount(ctx context.Context) bool {
+	service := d.config.BindDN
+	isService := service != "" && isSameDN(d.account.DN, service)
+	d.viewDiffers = !isService // without a service account, Vault searches as the user
+	if d.account.password == nil {
+		d.out.record(Unknown, msg.M("ldap.step.bind.anonymous"))
 		return true
 	}
-	if reason, err := c.dir.bind(ctx, c.Account); err != nil {
-		return c.explainRefusal(isService, reason, err)
+	if reason, err := d.dir.bind(ctx, d.account); err != nil {
+		return d.explainRefusal(isService, reason, err)
 	}
 	if isService {
-		c.record(Pass, msg.M("ldap.step.bind", "dn", service))
+		d.out.record(Pass, msg.M("ldap.step.bind", "dn", service))
 		return true
 	}
-	c.note(msg.M("ldap.note.other-account", "dn", c.Account.DN))
-	if _, err := ldap.ParseDN(service); err == nil && service != "" && !c.checkServiceEntry(ctx) {
+	d.out.note(msg.M("ldap.note.other-account", "dn", d.account.DN))
+	if _, err := ldap.ParseDN(service); err == nil && service != "" && !d.checkServiceEntry(ctx) {
 		return false
 	}
-	c.record(Unknown, msg.M("ldap.step.bind.other", "dn", c.Account.DN))
+	d.out.record(Unknown, msg.M("ldap.step.bind.other", "dn", d.account.DN))
 	return true
 }
 
-func (c *checker) explainRefusal(isService bool, reason string, err error) bool {
+func (d *directoryCheck) explainRefusal(isService bool, reason string, err error) bool {
 	// No command is printed here: repeating the bind could lock the account.
-	evidence := []string{strings.ReplaceAll(err.Error(), c.Account.password(), "***")}
+	evidence := []string{strings.ReplaceAll(err.Error(), d.account.password(), "***")}
 	if reason != "" {
 		evidence = append(evidence, "ppolicy: "+reason)
 	}
 	code := resultCode(err)
 	switch {
 	case code == ldap.LDAPResultStrongAuthRequired || code == ldap.LDAPResultConfidentialityRequired:
-		return c.fail(finding{id: "encryption-required", evidence: evidence})
+		return d.fail(finding{id: "encryption-required", evidence: evidence})
 	case code != ldap.LDAPResultInvalidCredentials && code != ldap.LDAPResultInvalidDNSyntax:
-		return c.giveUp(msg.M("ldap.unknown.request"), evidence...)
+		return d.out.giveUp(msg.M("ldap.unknown.request"), evidence...)
 	case !isService:
-		return c.giveUp(msg.M("ldap.unknown.refused", "dn", c.Account.DN), evidence...)
+		return d.out.giveUp(msg.M("ldap.unknown.refused", "dn", d.account.DN), evidence...)
 	}
 	if state := parseRefusal(err.Error(), reason); state != "" {
-		return c.fail(newServiceFinding(c.Account.DN, state, evidence))
+		return d.fail(newServiceFinding(d.account.DN, state, evidence))
 	}
 	// Likely only: the password that Vault has stored may differ from the one given.
-	return c.fail(finding{id: "service-credentials", args: []any{"dn", c.Account.DN}, evidence: evidence, likely: true})
+	return d.fail(finding{id: "service-credentials", args: []any{"dn", d.account.DN}, evidence: evidence, likely: true})
 }
 
 func newServiceFinding(dn string, state CauseID, evidence []string) finding {
@@ -168,21 +168,21 @@ func newServiceFinding(dn string, state CauseID, evidence []string) finding {
 }
 
 // checkServiceEntry reads the service account's entry as another account.
-func (c *checker) checkServiceEntry(ctx context.Context) bool {
-	dn := c.Config.BindDN
-	entries, err := c.search(ctx, c.buildAccountQuery(dn))
+func (d *directoryCheck) checkServiceEntry(ctx context.Context) bool {
+	dn := d.config.BindDN
+	entries, err := d.search(ctx, d.buildAccountQuery(dn))
 	if resultCode(err) == ldap.LDAPResultNoSuchObject {
 		// No fault: OpenLDAP's rootdn has no entry, and access rules often hide service accounts.
-		c.note(msg.M("ldap.note.no-service-entry", "dn", dn))
+		d.out.note(msg.M("ldap.note.no-service-entry", "dn", dn))
 	}
 	if err != nil || len(entries) != 1 {
 		return true
 	}
-	state := c.readAccountState(ctx, entries[0])
+	state := d.readAccountState(ctx, entries[0])
 	if state.fault == "" {
 		return true
 	}
 	f := newServiceFinding(dn, state.fault, state.evidence)
 	f.likely = state.likely
-	return c.fail(f)
+	return d.fail(f)
 }

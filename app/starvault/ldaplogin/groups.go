@@ -31,133 +31,133 @@ type nearMiss struct {
 }
 
 // findGroups finds the names of the user's groups as Vault derives them.
-func (c *checker) findGroups(ctx context.Context) bool {
-	c.viewDiffers = c.viewDiffers && !c.Config.AnonymousGroupSearch
-	if c.Config.AnonymousGroupSearch && c.dir.boundAs != "" {
+func (d *directoryCheck) findGroups(ctx context.Context) bool {
+	d.viewDiffers = d.viewDiffers && !d.config.AnonymousGroupSearch
+	if d.config.AnonymousGroupSearch && d.dir.boundAs != "" {
 		// A new connection is anonymous without a bind.
-		dir, err := openDirectory(ctx, c.Dial, c.Config, c.dir.url)
+		dir, err := openDirectory(ctx, d.dial, d.config, d.dir.url)
 		if err != nil {
-			return c.giveUp(msg.M("ldap.unknown.request"), err.Error())
+			return d.out.giveUp(msg.M("ldap.unknown.request"), err.Error())
 		}
-		c.dir.close()
-		c.dir = dir
+		d.dir.close()
+		d.dir = dir
 	}
 	var entries []*ldap.Entry
 	var err error
 	switch {
-	case c.Config.UseTokenGroups:
-		if entries, err = c.readTokenGroups(ctx); err != nil {
-			return c.giveUp(msg.M("ldap.unknown.request"), err.Error())
+	case d.config.UseTokenGroups:
+		if entries, err = d.readTokenGroups(ctx); err != nil {
+			return d.out.giveUp(msg.M("ldap.unknown.request"), err.Error())
 		}
-	case c.Config.GroupDN != "":
-		q, err := c.buildGroupQuery(c.Config.GroupDN, cmp.Or(c.Config.GroupFilter, defaultGroupFilter))
+	case d.config.GroupDN != "":
+		q, err := d.buildGroupQuery(d.config.GroupDN, cmp.Or(d.config.GroupFilter, defaultGroupFilter))
 		if err != nil {
-			return c.failTemplate("groupfilter", err)
+			return d.failTemplate("groupfilter", err)
 		}
-		q.attrs, q.pageSize = []string{c.Config.GroupAttr}, c.Config.MaxPageSize
-		if entries, err = c.search(ctx, q); resultCode(err) == ldap.LDAPResultSizeLimitExceeded {
-			return c.fail(finding{id: "size-limit", args: []any{"count", len(entries)}, evidence: []string{err.Error()}, absence: true})
+		q.attrs, q.pageSize = []string{d.config.GroupAttr}, d.config.MaxPageSize
+		if entries, err = d.search(ctx, q); resultCode(err) == ldap.LDAPResultSizeLimitExceeded {
+			return d.fail(finding{id: "size-limit", args: []any{"count", len(entries)}, evidence: []string{err.Error()}, absence: true})
 		} else if err != nil {
-			return c.failSearch("groupdn", c.Config.GroupDN, err)
+			return d.failSearch("groupdn", d.config.GroupDN, err)
 		}
 	}
 	if len(entries) == 0 {
-		return c.warnNoGroups(ctx)
+		return d.warnNoGroups(ctx)
 	}
-	if c.Config.GroupFilter == "" && !c.Config.UseTokenGroups {
-		c.fallback = c.newCause(finding{id: "groupfilter", effect: NoGroups, likely: true, args: []any{"filter", defaultGroupFilter}})
-		c.note(msg.M("ldap.note.empty-groupfilter"))
+	if d.config.GroupFilter == "" && !d.config.UseTokenGroups {
+		d.out.fallback = d.out.newCause(finding{id: "groupfilter", effect: NoGroups, likely: true, args: []any{"filter", defaultGroupFilter}})
+		d.out.note(msg.M("ldap.note.empty-groupfilter"))
 	}
-	c.nameGroups(entries)
-	c.record(Pass, msg.Raw(cleanLine(joinNames(c.groups))))
+	d.nameGroups(entries)
+	d.out.record(Pass, msg.Raw(cleanLine(joinNames(d.groups))))
 	return true
 }
 
 // warnNoGroups lets the walk continue, as a login does: Vault has other sources of groups and policies.
-func (c *checker) warnNoGroups(ctx context.Context) bool {
-	f := c.explainNoGroups(ctx)
-	if c.viewDiffers && c.dir.boundAs == "" {
-		return c.giveUp(msg.M("ldap.unknown.anonymous"), f.evidence...)
+func (d *directoryCheck) warnNoGroups(ctx context.Context) bool {
+	f := d.explainNoGroups(ctx)
+	if d.viewDiffers && d.dir.boundAs == "" {
+		return d.out.giveUp(msg.M("ldap.unknown.anonymous"), f.evidence...)
 	}
-	f.effect, f.likely = NoGroups, c.viewDiffers
-	c.noGroups = c.newCause(f)
-	c.record(Warn, c.noGroups.Why, f.evidence...)
+	f.effect, f.likely = NoGroups, d.viewDiffers
+	d.noGroups = d.out.newCause(f)
+	d.out.record(Warn, d.noGroups.Why, f.evidence...)
 	return true
 }
 
 // lacksGroups reports whether the user has no group at all, or has some in the directory that Vault does not find.
-func (c *checker) lacksGroups() bool {
-	return c.noGroups != nil && (len(c.groups) == 0 || c.noGroups.ID != "no-membership")
+func (d *directoryCheck) lacksGroups() bool {
+	return d.noGroups != nil && (len(d.groups) == 0 || d.noGroups.ID != "no-membership")
 }
 
-func (c *checker) buildGroupQuery(base, template string) (query, error) {
-	filter, err := renderGroupFilter(template, c.User, c.entry.DN)
+func (d *directoryCheck) buildGroupQuery(base, template string) (query, error) {
+	filter, err := renderGroupFilter(template, d.user, d.entry.DN)
 	return query{base: base, filter: filter, attrs: []string{noAttribute}, pageSize: diagnosticPageSize}, err
 }
 
-func (c *checker) nameGroups(entries []*ldap.Entry) {
+func (d *directoryCheck) nameGroups(entries []*ldap.Entry) {
 	for _, e := range entries {
-		values := e.GetAttributeValues(c.Config.GroupAttr) // Vault compares the attribute's name exactly
+		values := e.GetAttributeValues(d.config.GroupAttr) // Vault compares the attribute's name exactly
 		if len(values) == 0 {
 			values = []string{e.DN}
 		}
 		for _, value := range values {
-			c.groups = append(c.groups, c.Config.extractCN(value))
-			c.nearMisses = append(c.nearMisses, nearMiss{value, "alias-is-dn"}, nearMiss{strings.ToLower(c.Config.extractCN(value)), "group-case"})
+			d.groups = append(d.groups, d.config.extractCN(value))
+			d.nearMisses = append(d.nearMisses, nearMiss{value, "alias-is-dn"}, nearMiss{strings.ToLower(d.config.extractCN(value)), "group-case"})
 		}
-		c.nearMisses = append(c.nearMisses, nearMiss{e.DN, "alias-is-dn"}, nearMiss{Config{}.extractCN(e.DN), "groupattr"})
+		d.nearMisses = append(d.nearMisses, nearMiss{e.DN, "alias-is-dn"}, nearMiss{Config{}.extractCN(e.DN), "groupattr"})
 	}
-	slices.Sort(c.groups)
-	c.groups = slices.Compact(c.groups)
+	slices.Sort(d.groups)
+	d.groups = slices.Compact(d.groups)
 }
 
 // explainNoGroups varies the base and the filter, to name the one that is at fault.
-func (c *checker) explainNoGroups(ctx context.Context) finding {
+func (d *directoryCheck) explainNoGroups(ctx context.Context) finding {
 	type variant struct {
 		base, filter string
 		cause        CauseID
 	}
 	variants := []variant{
-		{c.Config.GroupDN, defaultGroupFilter, "groupfilter"},
-		{c.root, c.Config.GroupFilter, "groupdn"},
-		{c.root, defaultGroupFilter, "groupdn-and-filter"},
-		{c.root, anyCaseGroupFilter, "member-case"},
+		{d.config.GroupDN, defaultGroupFilter, "groupfilter"},
+		{d.root, d.config.GroupFilter, "groupdn"},
+		{d.root, defaultGroupFilter, "groupdn-and-filter"},
+		{d.root, anyCaseGroupFilter, "member-case"},
 	}
-	if c.Config.UseTokenGroups {
-		variants = []variant{{c.root, defaultGroupFilter, "token-groups"}}
+	if d.config.UseTokenGroups {
+		variants = []variant{{d.root, defaultGroupFilter, "token-groups"}}
 	}
 	for _, v := range variants {
-		q, err := c.buildGroupQuery(v.base, v.filter)
+		q, err := d.buildGroupQuery(v.base, v.filter)
 		if err != nil || v.base == "" {
 			continue
 		}
 		q.pageSize = 0 // one group is evidence enough, so a size limit does no harm
-		if entries, _ := c.dir.search(ctx, q); len(entries) > 0 {
-			c.commands = append(c.commands, c.dir.formatSearch(q))
-			return finding{id: v.cause, args: []any{"base", c.Config.GroupDN, "filter", v.filter}, evidence: listDNs(entries)}
+		if entries, _ := d.dir.search(ctx, q); len(entries) > 0 {
+			d.out.commands = append(d.out.commands, d.dir.formatSearch(q))
+			return finding{id: v.cause, args: []any{"base", d.config.GroupDN, "filter", v.filter}, evidence: listDNs(entries)}
 		}
 	}
-	return finding{id: "no-membership", args: []any{"base", c.root}}
+	return finding{id: "no-membership", args: []any{"base", d.root}}
 }
 
 // findNestedGroups adds the groups that contain the user only through other groups.
-func (c *checker) findNestedGroups(ctx context.Context) {
-	q, err := c.buildGroupQuery(c.root, nestedGroupFilter)
-	if err != nil || !c.isActiveDirectory {
+func (d *directoryCheck) findNestedGroups(ctx context.Context) {
+	q, err := d.buildGroupQuery(d.root, nestedGroupFilter)
+	if err != nil || !d.isActiveDirectory {
 		return
 	}
-	entries, _ := c.dir.search(ctx, q) // only refines a fault that is already established
+	entries, _ := d.dir.search(ctx, q) // only refines a fault that is already established
 	for _, e := range entries {
 		cause := CauseID("nested-group")
-		if !isWithin(e.DN, c.Config.GroupDN) {
+		if !isWithin(e.DN, d.config.GroupDN) {
 			cause = "group-outside"
 		}
-		c.nearMisses = append(c.nearMisses, nearMiss{c.Config.extractCN(e.DN), cause})
+		d.nearMisses = append(d.nearMisses, nearMiss{d.config.extractCN(e.DN), cause})
 	}
 }
 
-func (c *checker) readTokenGroups(ctx context.Context) ([]*ldap.Entry, error) {
-	users, err := c.search(ctx, query{base: c.entry.DN, filter: anyEntry, baseOnly: true, attrs: []string{"tokenGroups"}})
+func (d *directoryCheck) readTokenGroups(ctx context.Context) ([]*ldap.Entry, error) {
+	users, err := d.search(ctx, query{base: d.entry.DN, filter: anyEntry, baseOnly: true, attrs: []string{"tokenGroups"}})
 	if err != nil || len(users) == 0 {
 		return nil, err
 	}
@@ -168,7 +168,7 @@ func (c *checker) readTokenGroups(ctx context.Context) ([]*ldap.Entry, error) {
 		if !ok {
 			continue
 		}
-		found, err := c.dir.search(ctx, query{base: "<SID=" + sid + ">", filter: anyEntry, baseOnly: true, attrs: []string{noAttribute}})
+		found, err := d.dir.search(ctx, query{base: "<SID=" + sid + ">", filter: anyEntry, baseOnly: true, attrs: []string{noAttribute}})
 		if err != nil && resultCode(err) == 0 { // Vault skips a group that the server refuses to resolve
 			return nil, err
 		}

@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/go-ldap/ldap/v3"
 
@@ -26,12 +25,12 @@ var nameCondition = regexp.MustCompile(`\((\w[\w-]*)=` + placeholder + `([^()*]*
 type nameSource struct{ attr, suffix string }
 
 // listNameSources returns where login names are. A userfilter need not use userattr.
-func (c *checker) listNameSources() (sources []nameSource) {
-	q, _ := c.buildUserQuery(placeholder) // an invalid filter has no conditions
+func (d *directoryCheck) listNameSources() (sources []nameSource) {
+	q, _ := d.buildUserQuery(placeholder) // an invalid filter has no conditions
 	for _, m := range nameCondition.FindAllStringSubmatch(q.filter, maxListed) {
 		sources = append(sources, nameSource{m[1], m[2]})
 	}
-	return append(sources, nameSource{attr: c.Config.UserAttr})
+	return append(sources, nameSource{attr: d.config.UserAttr})
 }
 
 // findLoginName returns what the user has to type.
@@ -65,55 +64,55 @@ type User struct {
 
 // ListUsers returns a report with the users below userdn. It returns an error only if ctx ends.
 func ListUsers(ctx context.Context, r Request) (Report, error) {
-	c := &checker{Request: r, report: Report{Node: r.Node}, now: time.Now()}
-	defer c.close()
-	c.walk(ctx, []plannedStep{{StepConnect, c.connect}, {StepBind, c.bindAccount}, {StepUser, c.listUsers}})
+	c := newChecker(r, Report{Node: r.Node})
+	defer c.directory.close()
+	c.walk(ctx, []plannedStep{{StepConnect, c.directory.connect}, {StepBind, c.directory.bindAccount}, {StepUser, c.directory.listUsers}})
 	if err := ctx.Err(); err != nil {
 		return Report{}, fmt.Errorf("listing the users: %w", err)
 	}
-	return c.report, nil
+	return c.out.report, nil
 }
 
-func (c *checker) listUsers(ctx context.Context) bool {
-	base, sources := c.Config.UserDN, c.listNameSources()
+func (d *directoryCheck) listUsers(ctx context.Context) bool {
+	base, sources := d.config.UserDN, d.listNameSources()
 	var attrs []string
 	for _, s := range sources {
 		attrs = append(attrs, s.attr)
 	}
-	entries, err := c.search(ctx, query{base: base, filter: personFilter, attrs: slices.Compact(attrs), pageSize: diagnosticPageSize})
+	entries, err := d.search(ctx, query{base: base, filter: personFilter, attrs: slices.Compact(attrs), pageSize: diagnosticPageSize})
 	switch {
 	case len(entries) == 0 && err != nil:
-		return c.failSearch("userdn", base, err)
+		return d.failSearch("userdn", base, err)
 	case len(entries) == 0:
-		return c.fail(finding{id: "no-users", args: []any{"base", base}, absence: true, likely: true})
+		return d.fail(finding{id: "no-users", args: []any{"base", base}, absence: true, likely: true})
 	}
-	matches, others := c.matchUsers(ctx, entries)
+	matches, others := d.matchUsers(ctx, entries)
 	for _, e := range entries {
-		c.report.Users = append(c.report.Users, User{cleanLine(findLoginName(e, sources)), cleanLine(e.DN), cmp.Or(matches[e.DN], others)})
+		d.out.report.Users = append(d.out.report.Users, User{cleanLine(findLoginName(e, sources)), cleanLine(e.DN), cmp.Or(matches[e.DN], others)})
 	}
-	slices.SortFunc(c.report.Users, func(a, b User) int {
+	slices.SortFunc(d.out.report.Users, func(a, b User) int {
 		return cmp.Or(strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)), strings.Compare(a.DN, b.DN))
 	})
 	if err != nil {
-		return c.giveUp(msg.M("ldap.users.partial", "count", len(entries)), err.Error())
+		return d.out.giveUp(msg.M("ldap.users.partial", "count", len(entries)), err.Error())
 	}
-	c.record(Pass, msg.M("ldap.users.count", "count", len(entries), "base", base))
+	d.out.record(Pass, msg.M("ldap.users.count", "count", len(entries), "base", base))
 	return true
 }
 
 // matchUsers runs Vault's search with a wildcard for the name. It returns the DNs found, and what holds for the others.
-func (c *checker) matchUsers(ctx context.Context, all []*ldap.Entry) (matches map[string]Match, others Match) {
-	q, err := c.buildUserQuery(placeholder)
+func (d *directoryCheck) matchUsers(ctx context.Context, all []*ldap.Entry) (matches map[string]Match, others Match) {
+	q, err := d.buildUserQuery(placeholder)
 	var found []*ldap.Entry
 	switch {
 	case err != nil:
 	case q.baseOnly:
 		found = slices.DeleteFunc(slices.Clone(all), func(e *ldap.Entry) bool {
-			return !isSameDN(e.DN, c.Config.buildUserDN(e.GetEqualFoldAttributeValue(c.Config.UserAttr)))
+			return !isSameDN(e.DN, d.config.buildUserDN(e.GetEqualFoldAttributeValue(d.config.UserAttr)))
 		})
 	default:
 		q.filter, q.pageSize = strings.ReplaceAll(q.filter, placeholder, "*"), diagnosticPageSize
-		found, err = c.search(ctx, q)
+		found, err = d.search(ctx, q)
 	}
 	matches = map[string]Match{}
 	for _, e := range found {

@@ -45,24 +45,25 @@ type ListenOptions struct {
 // sets the mount's logger to debug, and back before it returns, also when ctx ends. If that fails, the error comes
 // with the report; with any other error the report has no steps.
 func Listen(ctx context.Context, r Request, o ListenOptions) (Report, error) {
-	c := &checker{Request: r, report: Report{User: r.User, Node: r.Node}, now: time.Now(), step: StepLockout}
+	c := newChecker(r, Report{User: r.User, Node: r.Node})
+	c.out.begin(StepLockout)
 	var err error
 	// The login of a name that Vault has locked never reaches the LDAP method.
-	if !c.checkLockout(ctx) {
-		c.step, c.report.Cause, c.report.Incomplete = StepListen, nil, false
-		err = c.listen(ctx, o)
+	if !c.vault.checkLockout(ctx) {
+		c.out.step, c.out.report.Cause, c.out.report.Incomplete = StepListen, nil, false
+		err = c.vault.listen(ctx, o)
 	}
-	if ctx.Err() == nil && (err == nil || c.report.hasStep(StepListen)) {
-		c.summarizeAudit(ctx)
+	if ctx.Err() == nil && (err == nil || c.out.report.hasStep(StepListen)) {
+		c.audit.summarize(ctx)
 		if ctx.Err() == nil {
-			return c.report, err
+			return c.out.report, err
 		}
 	}
 	return Report{}, cmp.Or(err, fmt.Errorf("waiting for a login: %w", ctx.Err()))
 }
 
-func (c *checker) listen(ctx context.Context, o ListenOptions) (err error) {
-	log := logger{client: c.Mount.client, name: "auth." + c.Mount.kind + "." + c.Mount.accessor}
+func (v *vaultCheck) listen(ctx context.Context, o ListenOptions) (err error) {
+	log := logger{client: v.mount.client, name: "auth." + v.mount.kind + "." + v.mount.accessor}
 	before, err := log.readLevel(ctx)
 	if err != nil {
 		return explainListenDenial(err)
@@ -87,14 +88,14 @@ func (c *checker) listen(ctx context.Context, o ListenOptions) (err error) {
 			return err
 		}
 	}
-	o.Notify(cleanMessage(msg.M("ldap.listen.ready", "user", c.User, "node", c.Node, "until", msg.Stamp(time.Now().Add(o.Wait)))))
-	switch line, err := awaitLogin(stream, cancel, log.name, c.User); {
+	o.Notify(cleanMessage(msg.M("ldap.listen.ready", "user", v.user, "node", v.node, "until", msg.Stamp(time.Now().Add(o.Wait)))))
+	switch line, err := awaitLogin(stream, cancel, log.name, v.user); {
 	case err == nil:
-		c.evaluateLogLine(line)
+		v.evaluateLogLine(line)
 	case errors.Is(waiting.Err(), context.DeadlineExceeded):
-		c.giveUp(msg.M("ldap.listen.timeout"))
+		v.out.giveUp(msg.M("ldap.listen.timeout"))
 	default:
-		c.giveUp(msg.M("ldap.listen.broken"), err.Error())
+		v.out.giveUp(msg.M("ldap.listen.broken"), err.Error())
 	}
 	return nil
 }
@@ -209,17 +210,17 @@ func (l logLine) endsLogin(isFound bool) bool {
 
 var loggedResult = regexp.MustCompile(`LDAP Result Code (\d+)`)
 
-func (c *checker) evaluateLogLine(line logLine) {
+func (v *vaultCheck) evaluateLogLine(line logLine) {
 	if line.Error == "" {
-		c.record(Pass, msg.M("ldap.listen.accepted", "user", c.User))
+		v.out.record(Pass, msg.M("ldap.listen.accepted", "user", v.user))
 		return
 	}
-	f := classifyLogLine(line, c.Config.BindDN)
+	f := classifyLogLine(line, v.config.BindDN)
 	f.evidence = []string{line.Message + ": " + line.Error}
 	if f.likely {
-		c.note(msg.M("ldap.listen.no-name"))
+		v.out.note(msg.M("ldap.listen.no-name"))
 	}
-	c.fail(f)
+	v.out.fail(f)
 }
 
 // classifyLogLine names the fault behind a logged error. A fault of the service account is certain, since it is the
@@ -253,5 +254,5 @@ func (c *checker) offerListen() {
 	if c.Mount != nil && c.Mount.isNamed {
 		args += " --mount " + remote.Quote(c.Mount.Path)
 	}
-	c.note(msg.M("ldap.note.listen", "args", args))
+	c.out.note(msg.M("ldap.note.listen", "args", args))
 }

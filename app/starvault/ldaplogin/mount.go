@@ -113,7 +113,7 @@ func (m *Mount) findByAlias(ctx context.Context, kind, name string) (identity, e
 
 // checkLockout checks Vault's own lockout, which counts failed logins whatever their cause. It reports whether
 // the name is listed as it was typed. That is no proof: the list keeps an expired lock until a periodic cleanup.
-func (c *checker) checkLockout(ctx context.Context) bool {
+func (v *vaultCheck) checkLockout(ctx context.Context) bool {
 	var response struct {
 		Data struct {
 			Namespaces []struct {
@@ -124,27 +124,27 @@ func (c *checker) checkLockout(ctx context.Context) bool {
 			} `json:"by_namespace"`
 		}
 	}
-	if err := c.Mount.client.Get(ctx, "sys/locked-users", &response); err != nil {
-		return c.giveUpOnVault(err)
+	if err := v.mount.client.Get(ctx, "sys/locked-users", &response); err != nil {
+		return v.out.giveUpOnVault(err)
 	}
 	var locked []string
 	for _, namespace := range response.Data.Namespaces {
 		for _, mount := range namespace.Mounts {
-			if mount.Accessor == c.Mount.accessor {
+			if mount.Accessor == v.mount.accessor {
 				locked = append(locked, mount.Names...)
 			}
 		}
 	}
-	i := slices.Index(locked, c.User)
+	i := slices.Index(locked, v.user)
 	isExact := i >= 0
 	if !isExact {
-		i = slices.IndexFunc(locked, func(name string) bool { return strings.EqualFold(name, c.User) })
+		i = slices.IndexFunc(locked, func(name string) bool { return strings.EqualFold(name, v.user) })
 	}
 	if i < 0 {
-		c.record(Pass, msg.M("ldap.step.lockout"))
+		v.out.record(Pass, msg.M("ldap.step.lockout"))
 		return false
 	}
-	path := remote.Quote("sys/locked-users/" + c.Mount.accessor + "/unlock/" + locked[i])
-	c.suspectRefusal(finding{id: "vault-lockout", args: []any{"name", locked[i], "path", path}}, isExact)
+	path := remote.Quote("sys/locked-users/" + v.mount.accessor + "/unlock/" + locked[i])
+	v.out.suspectRefusal(finding{id: "vault-lockout", args: []any{"name", locked[i], "path", path}}, isExact)
 	return isExact
 }

@@ -75,41 +75,41 @@ type route struct {
 }
 
 // checkOIDC checks that some OIDC client gives the user an ID token.
-func (c *checker) checkOIDC(ctx context.Context) bool {
-	clients, err := c.Mount.listOIDC(ctx, "client", c.Client)
+func (v *vaultCheck) checkOIDC(ctx context.Context) bool {
+	clients, err := v.mount.listOIDC(ctx, "client", v.client)
 	if err != nil {
-		return c.giveUpOnVault(err)
+		return v.out.giveUpOnVault(err)
 	}
 	if len(clients) == 0 {
-		return c.checkAnyPolicy(ctx)
+		return v.checkAnyPolicy(ctx)
 	}
-	providers, err := c.Mount.listOIDC(ctx, "provider", c.Provider)
+	providers, err := v.mount.listOIDC(ctx, "provider", v.provider)
 	if err != nil {
-		return c.giveUpOnVault(err)
+		return v.out.giveUpOnVault(err)
 	}
-	open := c.listAuthorized(ctx, providers)
+	open := v.listAuthorized(ctx, providers)
 	if len(open) == 0 && len(providers) > 0 {
-		return c.deny(c.explainUnauthorized(providers))
+		return v.deny(v.explainUnauthorized(providers))
 	}
-	return c.checkClients(ctx, clients, providers, open)
+	return v.checkClients(ctx, clients, providers, open)
 }
 
 // checkClients passes if the user has a route to one of the clients.
-func (c *checker) checkClients(ctx context.Context, clients, providers, open []string) bool {
+func (v *vaultCheck) checkClients(ctx context.Context, clients, providers, open []string) bool {
 	var fault finding
 	var admitted []string
 	closed := slices.Clone(providers)
 	for _, name := range clients {
-		client, err := readData[oidcClient](ctx, c.Mount, "identity/oidc/client/"+url.PathEscape(name))
+		client, err := readData[oidcClient](ctx, v.mount, "identity/oidc/client/"+url.PathEscape(name))
 		if err != nil {
-			return c.giveUpOnVault(err)
+			return v.out.giveUpOnVault(err)
 		}
 		if client.name = name; client.ID == "" {
-			return c.giveUp(msg.M("ldap.unknown.client", "name", name))
+			return v.out.giveUp(msg.M("ldap.unknown.client", "name", name))
 		}
-		switch r, err := c.findRoute(ctx, client, providers, open); {
+		switch r, err := v.findRoute(ctx, client, providers, open); {
 		case err != nil:
-			return c.giveUpOnVault(err)
+			return v.out.giveUpOnVault(err)
 		case r.fault.id == "" && len(r.assignedBy) > 0:
 			admitted = append(admitted, joinNames(r.assignedBy)+" → "+name)
 			closed = subtract(closed, r.providers)
@@ -119,41 +119,41 @@ func (c *checker) checkClients(ctx context.Context, clients, providers, open []s
 	}
 	switch {
 	case len(admitted) == 0 && fault.id != "":
-		return c.deny(fault)
+		return v.deny(fault)
 	case len(admitted) == 0:
-		return c.explainDenied(ctx, joinNames(clients))
+		return v.explainDenied(ctx, joinNames(clients))
 	case len(closed) > 0: // only the application knows which provider it uses
-		c.record(Warn, msg.M("ldap.step.assignment.providers", "admitted", joinNames(admitted), "providers", joinNames(closed)))
+		v.out.record(Warn, msg.M("ldap.step.assignment.providers", "admitted", joinNames(admitted), "providers", joinNames(closed)))
 	default:
-		c.record(Pass, msg.Raw(cleanLine(joinNames(admitted))))
+		v.out.record(Pass, msg.Raw(cleanLine(joinNames(admitted))))
 	}
 	return true
 }
 
-func (c *checker) deny(f finding) bool {
+func (v *vaultCheck) deny(f finding) bool {
 	f.effect = OIDCDenied
-	c.fail(f)
-	if f.id == "no-default-policy" && len(c.groups) == 0 && c.noGroups != nil && c.noGroups.ID != "no-membership" {
-		return c.blameStep(c.noGroups) // the groups that Vault misses may have the policy
+	v.out.fail(f)
+	if f.id == "no-default-policy" && len(v.directory.groups) == 0 && v.directory.noGroups != nil && v.directory.noGroups.ID != "no-membership" {
+		return v.out.blameStep(v.directory.noGroups) // the groups that Vault misses may have the policy
 	}
 	return false
 }
 
 // findRoute makes the checks of Vault's authorize and token endpoints. open are the providers that the user may ask.
-func (c *checker) findRoute(ctx context.Context, client oidcClient, providers, open []string) (r route, err error) {
+func (v *vaultCheck) findRoute(ctx context.Context, client oidcClient, providers, open []string) (r route, err error) {
 	for _, name := range client.Assignments {
-		a, err := readData[assignment](ctx, c.Mount, "identity/oidc/assignment/"+url.PathEscape(name))
+		a, err := readData[assignment](ctx, v.mount, "identity/oidc/assignment/"+url.PathEscape(name))
 		if err != nil {
 			return r, err
 		}
-		if name == allowAll || a.admits(c.access.entity.ID, c.access.groups) {
+		if name == allowAll || a.admits(v.access.entity.ID, v.access.groups) {
 			r.assignedBy = append(r.assignedBy, name)
 		}
-		c.access.assigned.Groups = append(c.access.assigned.Groups, a.Groups...)
+		v.access.assigned.Groups = append(v.access.assigned.Groups, a.Groups...)
 	}
 	var serving []string
 	for _, name := range providers {
-		if ok, err := c.Mount.allowsClient(ctx, "provider", name, client); err != nil {
+		if ok, err := v.mount.allowsClient(ctx, "provider", name, client); err != nil {
 			return r, err
 		} else if ok {
 			serving = append(serving, name)
@@ -161,14 +161,14 @@ func (c *checker) findRoute(ctx context.Context, client oidcClient, providers, o
 	}
 	r.providers = subtract(serving, subtract(providers, open))
 	r.fault.args = []any{"client", client.name, "id", client.ID, "providers", joinNames(providers), "key", client.Key}
-	signs, err := c.Mount.allowsClient(ctx, "key", client.Key, client)
+	signs, err := v.mount.allowsClient(ctx, "key", client.Key, client)
 	switch {
 	case len(client.Redirects) == 0:
 		r.fault.id = "oidc-redirect"
 	case len(serving) == 0:
 		r.fault.id = "oidc-provider"
 	case len(r.providers) == 0:
-		r.fault = c.explainUnauthorized(serving)
+		r.fault = v.explainUnauthorized(serving)
 	case len(r.assignedBy) > 0 && !signs:
 		r.fault.id = "oidc-key"
 	}

@@ -107,16 +107,16 @@ func grants(rules []rule, capability string) bool {
 }
 
 // listAuthorized returns the providers whose authorize endpoint the user's token may read.
-func (c *checker) listAuthorized(ctx context.Context, providers []string) []string {
-	a := &c.access
+func (v *vaultCheck) listAuthorized(ctx context.Context, providers []string) []string {
+	a := &v.access
 	for i, name := range a.listPolicies() {
 		var rules []rule
-		text, err := readData[struct{ Policy string }](ctx, c.Mount, "sys/policies/acl/"+url.PathEscape(name))
+		text, err := readData[struct{ Policy string }](ctx, v.mount, "sys/policies/acl/"+url.PathEscape(name))
 		if err == nil {
 			rules, err = parsePolicy(name, text.Policy)
 		}
 		if a.rules = append(a.rules, rules...); err != nil || i >= maxGroups || len(a.rules) > maxRules {
-			c.note(msg.M("ldap.note.policy-unread", "name", name))
+			v.out.note(msg.M("ldap.note.policy-unread", "name", name))
 			if a.rules, a.rulesUnknown = nil, true; slices.Contains(a.listPolicies(), defaultPolicy) {
 				return providers // as that policy is shipped
 			}
@@ -127,10 +127,10 @@ func (c *checker) listAuthorized(ctx context.Context, providers []string) []stri
 }
 
 // explainUnauthorized names why the user's token may ask none of the providers.
-func (c *checker) explainUnauthorized(providers []string) finding {
-	a := c.access
+func (v *vaultCheck) explainUnauthorized(providers []string) finding {
+	a := v.access
 	hasTemplate := slices.ContainsFunc(a.rules, func(r rule) bool { return strings.Contains(r.pattern, "{{") })
-	f := finding{id: "authorize-denied", args: []any{"path", locateAuthorize(providers[0])}, likely: a.rulesUnknown || hasTemplate || c.viewDiffers}
+	f := finding{id: "authorize-denied", args: []any{"path", locateAuthorize(providers[0])}, likely: a.rulesUnknown || hasTemplate || v.directory.viewDiffers}
 	for _, name := range providers {
 		rules := selectRules(a.rules, name)
 		f.likely = f.likely || grants(rules, "update") // a browser reads, but another client may post

@@ -8,16 +8,16 @@ import (
 )
 
 // findOwnName returns the name in the user's entry, if it is not the typed one and a login with it finds that entry.
-func (c *checker) findOwnName(ctx context.Context) string {
-	names := c.entry.GetEqualFoldAttributeValues(c.Config.UserAttr)
-	if len(names) == 0 || slices.Contains(names, c.User) {
+func (d *directoryCheck) findOwnName(ctx context.Context) string {
+	names := d.entry.GetEqualFoldAttributeValues(d.config.UserAttr)
+	if len(names) == 0 || slices.Contains(names, d.user) {
 		return ""
 	}
-	q, err := c.buildUserQuery(names[0])
+	q, err := d.buildUserQuery(names[0])
 	if err != nil {
 		return ""
 	}
-	if entries, err := c.dir.search(ctx, q); err != nil || len(entries) != 1 || entries[0].DN != c.entry.DN {
+	if entries, err := d.dir.search(ctx, q); err != nil || len(entries) != 1 || entries[0].DN != d.entry.DN {
 		return ""
 	}
 	return names[0]
@@ -26,33 +26,41 @@ func (c *checker) findOwnName(ctx context.Context) string {
 // retryOwnName repeats the steps after the bind with the entry's own name. The directory finds a user in any case, but
 // Vault passes the name as it was typed to groupfilter, where memberUid is case-sensitive, and to users/NAME.
 func (c *checker) retryOwnName(ctx context.Context) {
-	cause := c.report.Cause
-	if c.ownName == "" || c.entityName == "" || cause != nil && cause.Effect == Refused || c.report.Incomplete {
+	cause := c.out.report.Cause
+	if c.directory.ownName == "" || c.directory.entityName == "" || cause != nil && cause.Effect == Refused || c.out.report.Incomplete {
 		return
 	}
-	retry := &checker{Request: c.Request, dir: c.dir, root: c.root, isActiveDirectory: c.isActiveDirectory, viewDiffers: c.viewDiffers, entry: c.entry}
-	retry.User = c.ownName
+	request := c.Request
+	request.User = c.directory.ownName
+	retry := newChecker(request, Report{})
+	retry.directory.continueFrom(c.directory)
 	retry.walk(ctx, retry.listAccessSteps())
-	gained := subtract(retry.groups, c.groups)
+	gained := subtract(retry.directory.groups, c.directory.groups)
 	if len(gained) == 0 {
-		gained = subtract(retry.access.listPolicies(), c.access.listPolicies())
+		gained = subtract(retry.vault.access.listPolicies(), c.vault.access.listPolicies())
 	}
 	blameSpelling := func(instead *Cause) *Cause {
-		c.step = instead.Step
-		return c.newCause(finding{id: "name-spelling", effect: instead.Effect, likely: !instead.Certain, args: []any{"typed", c.User, "name", c.ownName}})
+		c.out.step = instead.Step
+		return c.out.newCause(finding{id: "name-spelling", effect: instead.Effect, likely: !instead.Certain, args: []any{"typed", c.User, "name", c.directory.ownName}})
 	}
-	if old := c.noGroups; old != nil && old.ID == "member-case" && (retry.noGroups == nil || retry.noGroups.ID != old.ID) {
+	if old := c.directory.noGroups; old != nil && old.ID == "member-case" && (retry.directory.noGroups == nil || retry.directory.noGroups.ID != old.ID) {
 		better := blameSpelling(old) // memberUid is right
-		if other := retry.noGroups; other != nil {
+		if other := retry.directory.noGroups; other != nil {
 			better.ID, better.Why, better.Do = other.ID, other.Why, slices.Concat(other.Do, better.Do)
 		}
 		*old = *better
-		c.findStep(StepGroups).Detail = better.Why
+		c.out.findStep(StepGroups).Detail = better.Why
 	}
 	switch {
-	case cause != nil && (retry.report.FoundNoFault() || cause.Effect == NoGroups && len(gained) > 0):
-		c.blameStep(blameSpelling(cause))
+	case cause != nil && (retry.out.report.FoundNoFault() || cause.Effect == NoGroups && len(gained) > 0):
+		c.out.blameStep(blameSpelling(cause))
 	case len(gained) > 0:
-		c.note(msg.M("ldap.note.spelling", "name", c.ownName, "gained", joinNames(gained)))
+		c.out.note(msg.M("ldap.note.spelling", "name", c.directory.ownName, "gained", joinNames(gained)))
 	}
+}
+
+// continueFrom takes over the connection of another check, and the entry that it has found.
+func (d *directoryCheck) continueFrom(other *directoryCheck) {
+	d.dir, d.root, d.isActiveDirectory = other.dir, other.root, other.isActiveDirectory
+	d.viewDiffers, d.entry = other.viewDiffers, other.entry
 }

@@ -28,14 +28,14 @@ type tokenSettings struct {
 }
 
 // checkToken checks that Vault would issue a token, and that it lasts.
-func (c *checker) checkToken(context.Context) bool {
-	for _, name := range c.access.listPolicies() {
+func (v *vaultCheck) checkToken(context.Context) bool {
+	for _, name := range v.access.listPolicies() {
 		if slices.Contains(reservedPolicies, name) {
-			return c.fail(finding{id: "reserved-policy", args: []any{"name", name}, likely: c.viewDiffers})
+			return v.out.fail(finding{id: "reserved-policy", args: []any{"name", name}, likely: v.directory.viewDiffers})
 		}
 	}
 	var limits []string
-	t := c.access.token
+	t := v.access.token
 	if t.Uses > 0 {
 		limits = append(limits, fmt.Sprint("token_num_uses=", t.Uses))
 	}
@@ -45,25 +45,25 @@ func (c *checker) checkToken(context.Context) bool {
 		}
 	}
 	if slices.Sort(limits); len(limits) > 0 {
-		c.record(Warn, msg.M("ldap.step.token.limits", "limits", joinNames(limits)))
+		v.out.record(Warn, msg.M("ldap.step.token.limits", "limits", joinNames(limits)))
 	}
 	return true
 }
 
 // checkAddress checks token_bound_cidrs. The user's address is not known, so the list is suspected only if it excludes
 // even the server's own node.
-func (c *checker) checkAddress() {
-	cidrs := c.access.token.BoundCIDRs
+func (v *vaultCheck) checkAddress() {
+	cidrs := v.access.token.BoundCIDRs
 	if len(cidrs) == 0 {
 		return
 	}
-	server, err := url.Parse(c.Mount.client.Address())
-	if err == nil && !containsHost(cidrs, server.Hostname()) && !containsHost(cidrs, c.Mount.client.Conn().Node().Address) {
-		c.suspectRefusal(finding{id: "token-bound-cidrs", args: []any{"cidrs", joinNames(cidrs)}}, true)
+	server, err := url.Parse(v.mount.client.Address())
+	if err == nil && !containsHost(cidrs, server.Hostname()) && !containsHost(cidrs, v.mount.client.Conn().Node().Address) {
+		v.out.suspectRefusal(finding{id: "token-bound-cidrs", args: []any{"cidrs", joinNames(cidrs)}}, true)
 		return
 	}
-	c.record(Unknown, msg.M("ldap.step.address", "cidrs", joinNames(cidrs)))
-	c.doubtSuccess()
+	v.out.record(Unknown, msg.M("ldap.step.address", "cidrs", joinNames(cidrs)))
+	v.out.doubtSuccess()
 }
 
 func containsHost(cidrs []string, host string) bool {
