@@ -20,9 +20,8 @@ import (
 	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
-// The two programs of these tests, built once: the operator's, in the whole campaigns
-// under the race detector, which makes a repair take twice as long, and a plain one that
-// plays the lab. Both have the points at which a test can kill them.
+// The two programs of these tests, built once: the operator's, which labtest.RaceVariable puts under the race detector,
+// and a plain one that plays the lab. Both have the points at which a test can kill them.
 var programs struct{ operator, lab string }
 
 func TestMain(m *testing.M) { os.Exit(run(m)) }
@@ -37,7 +36,7 @@ func run(m *testing.M) int {
 	programs.operator = filepath.Join(dir, "novatui-race")
 	programs.lab = filepath.Join(dir, "novatui")
 	err = labtest.Build(programs.lab, false)
-	if labtest.Full() {
+	if os.Getenv(labtest.RaceVariable) != "" {
 		err = errors.Join(err, labtest.Build(programs.operator, true))
 	} else {
 		programs.operator = programs.lab

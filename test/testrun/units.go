@@ -169,6 +169,9 @@ func (u unit) prepareCall(s scope) call {
 	}
 	c.flags = []string{"-tags=e2e", "-count=1", "-timeout=" + timeouts[s.purpose], fmt.Sprint("-parallel=", parallel)}
 	c.env = append(c.env, labtest.TierVariable+"="+tier.String())
+	if s.purpose == forCampaign || s.purpose == forRotation {
+		c.env = append(c.env, labtest.RaceVariable+"=1")
+	}
 	c.env = append(c.env, u.env...)
 	if s.sample != "" && !strings.Contains(u.test, "/") { // The sample may lack that subtest.
 		c.env = append(c.env, labtest.SampleVariable+"="+s.sample)

@@ -17,6 +17,10 @@ import (
 	"github.com/novatui/novatui/etcdops/agent/agentfile"
 )
 
+// RaceVariable asks test/suite for a novatui under the race detector, which makes a repair take twice as long. The
+// rotation and the campaigns set it.
+const RaceVariable = "NOVATUI_TEST_RACE"
+
 // Program gives a program that plays the parts of a lab without the race detector
 // (lab.Options.Program, and the links to etcd and its tools): a build of novatui. remove
 // takes the build away.
