@@ -3,13 +3,13 @@ package ui
 import (
 	"context"
 	"errors"
-	"github.com/novatui/novatui/app/backend"
 	"io/fs"
 	"testing"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/app/backend/snapshotview"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"

@@ -2,7 +2,6 @@ package ui
 
 import (
 	"context"
-	"github.com/novatui/novatui/ui/internal/drillsview"
 	"slices"
 	"time"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/text"
+	"github.com/novatui/novatui/ui/internal/drillsview"
 	"github.com/novatui/novatui/ui/internal/runbookview"
 	"github.com/novatui/novatui/ui/internal/snapshots"
 	"github.com/novatui/novatui/ui/internal/zone"
@@ -28,7 +28,7 @@ type world struct {
 	send  func(tea.Msg)
 }
 
-// model is the root: it owns the session, routes keys and draws the frame.
+// model is the root: it owns the screens' state, routes keys and draws the frame.
 type model struct {
 	s             *screens.Wizard
 	w, h          int

@@ -1,12 +1,12 @@
 package ui
 
 import (
-	"github.com/novatui/novatui/app/backend"
 	"slices"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/drillsview"
 	"github.com/novatui/novatui/ui/internal/snapshots"

@@ -7,7 +7,7 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// TakeOver implements backend.Taker: after it the fake starts what it refused.
+// TakeOver implements backend.Backend: after it the fake starts what it refused.
 func (f *fake) TakeOver(*engine.LockedError) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -12,7 +12,7 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 )
 
-// Watch implements backend.Watcher: the fake plays the run of another process.
+// Watch implements backend.Backend: the fake plays the run of another process.
 func (f *fake) Watch(context.Context, string) (backend.Run, engine.Plan, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -3,10 +3,10 @@ package main
 import (
 	"context"
 	"errors"
-	"github.com/novatui/novatui/app/backend"
 	"slices"
 	"sync"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/app/backend/snapshotbrowser"
 	"github.com/novatui/novatui/app/practice/drill"
 	"github.com/novatui/novatui/remote/inventory"

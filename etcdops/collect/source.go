@@ -68,11 +68,6 @@ func (c *Collector) Inspect(ctx context.Context, f etcdops.Facts, of etcdops.Cop
 // valuesOutput bounds the values that a node sends: they travel in base64.
 const valuesOutput = 400 << 20
 
-// Values reads what lies under the keys that begin with one of some prefixes.
-func (c *Collector) Values(ctx context.Context, f etcdops.Facts, of etcdops.Copy, prefixes []string) (map[string][]byte, error) {
-	found, err := c.Select(ctx, f, of, etcddb.Selection{Prefixes: prefixes})
-	return found.Values, err
-}
 
 // Select reads the selected keys of a file on a node, or of a live member.
 func (c *Collector) Select(ctx context.Context, f etcdops.Facts, of etcdops.Copy, sel etcddb.Selection) (found etcddb.Selected, err error) {

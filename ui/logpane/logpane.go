@@ -6,7 +6,6 @@ package logpane
 import (
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/text"
@@ -30,7 +29,6 @@ type Pane struct {
 	height    int // of the last View
 	query     string
 	hit       int // absolute number of the line last found, -1 for none
-	last      time.Time
 }
 
 // line is a line of output, with its short form once it was shown: a pane is
@@ -71,7 +69,6 @@ func (p *Pane) Append(lines []engine.OutputLine) {
 		}
 		p.lines = append(p.lines, line{OutputLine: l})
 	}
-	p.last = lines[len(lines)-1].Time
 	// Trimming in larger portions keeps appending cheap.
 	if over := len(p.lines) - Keep; over > Keep/4 {
 		p.dropped += over

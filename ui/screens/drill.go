@@ -37,7 +37,7 @@ type drilling struct {
 	story    overlay.Overlay // the last one that was shown
 }
 
-// Train makes the session one of a drill.
+// Train makes this the wizard of a drill.
 func (s *Wizard) Train(t backend.Trainer) {
 	s.drill = &drilling{Drill: t.Drill(), s: s, trainer: t}
 	if a := s.drill.Attempt; s.drill.isBlind() && a.SeenMS == 0 && a.Hints == 0 { // who comes back has read it

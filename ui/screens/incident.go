@@ -15,7 +15,7 @@ import (
 	"github.com/novatui/novatui/workflows"
 )
 
-// mended is the run of this session that ended well last.
+// mended is the run of this wizard that ended well last.
 type mended struct {
 	title msg.Msg
 	at    time.Time

@@ -114,5 +114,5 @@ func wrapToFit(lines []string, w, h int) []string {
 	return out
 }
 
-// paint returns what renders text in the session's language and theme.
+// paint returns what renders text in the wizard's language and theme.
 func (s *Wizard) paint() widget.Painter { return widget.Painter{Kit: s.Kit} }

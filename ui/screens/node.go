@@ -15,7 +15,7 @@ import (
 	"github.com/novatui/novatui/ui/theme"
 )
 
-// What crosses from the commands of this file to the session.
+// What crosses from the commands of this file to the wizard.
 type (
 	logOpened struct {
 		view *overlay.Log

@@ -13,7 +13,7 @@ import (
 	"github.com/novatui/novatui/ui/theme"
 )
 
-// ShowRecording makes this the session of a saved diagnosis, and returns its first screen. What qualifies the diagnosis
+// ShowRecording makes this the wizard of a saved diagnosis, and returns its first screen. What qualifies the diagnosis
 // is laid over it.
 func (s *Wizard) ShowRecording(r backend.Recording) Screen {
 	s.savedAt = r.At

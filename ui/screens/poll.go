@@ -2,15 +2,15 @@ package screens
 
 import (
 	"context"
-	"github.com/novatui/novatui/app/backend"
-	"github.com/novatui/novatui/etcdops/nodeops"
 	"slices"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/monitor"
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/internal/dashboard"
 	"github.com/novatui/novatui/ui/internal/timeline"
 	"github.com/novatui/novatui/workflows"

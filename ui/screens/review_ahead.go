@@ -2,11 +2,11 @@ package screens
 
 import (
 	"context"
-	"github.com/novatui/novatui/app/backend"
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/theme"

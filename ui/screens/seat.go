@@ -34,7 +34,7 @@ type toldTrainer struct {
 	err  error
 }
 
-// Sit makes the session the one of a trainee with a trainer.
+// Sit makes this the wizard of a trainee with a trainer.
 func (s *Wizard) Sit(t backend.Seated) { s.Seat = &Seat{s: s, trainer: t, heard: t.Heard()} }
 
 // Halted reports whether the trainer has paused: then no key counts.

@@ -14,7 +14,7 @@ type leftTasks struct {
 	count     int
 }
 
-// openTasks are those of this session's last run, and of its last restore.
+// openTasks are those of this wizard's last run, and of its last restore.
 type openTasks []leftTasks
 
 // record replaces the tasks that a finished run has made obsolete by its own. Its report lists all that is still wrong

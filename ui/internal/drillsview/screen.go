@@ -4,12 +4,12 @@ package drillsview
 import (
 	"cmp"
 	"context"
-	"github.com/novatui/novatui/app/backend"
 	"slices"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/text"

@@ -19,7 +19,7 @@ import (
 	"github.com/novatui/novatui/workflows"
 )
 
-// screen shows the steps. It is the session's Manual until it is finished or abandoned, and observes while other
+// screen shows the steps. It is the wizard's Manual until it is finished or abandoned, and observes while other
 // screens are on top.
 type screen struct {
 	s       *screens.Wizard
