@@ -14,7 +14,7 @@ import (
 	"github.com/novatui/novatui/workflows/verify"
 )
 
-// again judges a run that is to be gone on with. Hours or days may lie between, and a
+// checkAgain judges a run that is to be gone on with. Hours or days may lie between, and a
 // colleague may have repaired the cluster meanwhile, or founded another one of the same
 // name. What decides is what the cluster itself shows: who its machines and members are,
 // and what of the run's work is still there. No clock is compared, and the journal only
@@ -22,7 +22,7 @@ import (
 //
 // Right after a crash nothing of that is so, and the run goes on: no rule here judges
 // what the run itself has made.
-func (pl *planner) again(s engine.State) engine.Again {
+func checkAgain(pl *planner, s engine.State) engine.Again {
 	later := resumeCheck{pl.In}
 	f, v := pl.Live.Latest()
 	j := journalled{s}

@@ -131,7 +131,7 @@ func TestAgain(t *testing.T) {
 			f, v := factsOf(3)
 			c.now(&f, &v)
 			pl.Live.Set(f, v)
-			got := pl.again(c.state)
+			got := checkAgain(pl, c.state)
 			if got.Overtaken.ID != c.overtaken {
 				t.Errorf("overtaken: %+v, want %q", got.Overtaken, c.overtaken)
 			}

@@ -19,7 +19,7 @@ import (
 func backup(pl *planner, r planning.Request) (engine.Plan, error) {
 	node, forced := backupSource(pl.In)
 	p := newPlan(pl, r, msg.M("backup.title"))
-	p.Estimate(Estimate(nodeops.ProcedureBackup, 1))
+	p.Estimate(1)
 	p.Guards(backupGuards(pl.In, nil)...)
 	if node == "" {
 		return p.finish()
@@ -30,7 +30,7 @@ func backup(pl *planner, r planning.Request) (engine.Plan, error) {
 	p.Afterwards(msg.M("backup.afterwards", "node", node, "path", dir))
 	save, err := h.Backup(r.Tag, forced)
 	p.Stage("backup", msg.M("step.backup.title", "node", node), pl.DoneWhenExists(stepkit.New("backup", node, remote.Change), dir, pl.On(node, save, err)))
-	p.Stage("prove", msg.M("step.prove-pair.title"), pl.provePair(node, dir))
+	p.Stage("prove", msg.M("step.prove-pair.title"), provePair(pl, node, dir))
 	return p.finish()
 }
 
@@ -67,7 +67,7 @@ func backupGuards(in *planning.Input, _ []string) []guard.Rule {
 }
 
 // provePair reads both files to their ends. The script's own check does not look at etcd's checksum.
-func (pl *planner) provePair(node, dir string) engine.Step {
+func provePair(pl *planner, node, dir string) engine.Step {
 	s := stepkit.New("prove-pair", node, remote.Read)
 	s.ID, s.Recheck = ProveStep, verify.Repeat
 	s.Do = func(ctx context.Context, x *engine.Exec) error {

@@ -28,7 +28,7 @@ import (
 func defrag(pl *planner, r planning.Request) (engine.Plan, error) {
 	steps := defragSteps{pl.Builder}
 	p := newPlan(pl, r, msg.M("defrag.title"))
-	p.Estimate(Estimate(nodeops.ProcedureDefrag, len(query.MemberNodes(pl.In.Facts))))
+	p.Estimate(len(query.MemberNodes(pl.In.Facts)))
 	p.Kept(msg.M("defrag.kept"))
 	p.WayBack(msg.M("defrag.way-back"))
 	p.Guards(defragGuards(pl.In, query.MemberNodes(pl.In.Facts))...)

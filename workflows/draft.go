@@ -41,13 +41,12 @@ func (d *draft) NoReturnCosts(stage string, what msg.Msg) {
 // Guards adds rules that are asked when the plan is made and again before it starts.
 func (d *draft) Guards(rules ...guard.Rule) { d.Builder.Guards(d.pl.Guards(rules...)...) }
 
-// Estimate states how long the run takes, given its time with a small database.
-func (d *draft) Estimate(own time.Duration) {
-	var source nodeops.Snapshot
-	if in := d.pl.In; len(in.Snapshots) > 0 {
-		source = in.Snapshots[0]
-	}
-	d.Builder.Estimate(scaleEstimate(own, d.pl.In.Request.Procedure, d.pl.In.Facts, source))
+// Estimate states how long the procedure takes on a number of nodes.
+func (d *draft) Estimate(nodes int) { d.EstimatePlus(nodes, 0) }
+
+// EstimatePlus is Estimate for a plan with further stages, which take the given time.
+func (d *draft) EstimatePlus(nodes int, further time.Duration) {
+	d.Builder.Estimate(d.pl.Frame.Estimate(d.pl.In, nodes, further))
 }
 
 // Stage adds a stage; one without steps is left out.
@@ -89,7 +88,7 @@ func (d *draft) finish() (engine.Plan, error) {
 	if err != nil {
 		return engine.Plan{}, err
 	}
-	plan.Guards, plan.SideEffects = refused.Guards, listSideEffects(d.pl.In)
+	plan.Guards, plan.SideEffects = refused.Guards, d.pl.Frame.ListSideEffects(d.pl.In)
 	if !d.pl.In.Operated() { // An operator restarts members that no step names.
 		_, now := d.pl.Live.Latest()
 		plan.Downtime = describeDowntime(plan.Stages, now)

@@ -27,7 +27,7 @@ func encrypt(pl *planner, r planning.Request) (engine.Plan, error) {
 		cipher, title = nodeops.NoCipher, msg.M("decrypt.title")
 	}
 	p := newPlan(pl, r, title)
-	p.Estimate(Estimate(r.Procedure, 1))
+	p.Estimate(1)
 	p.Kept(msg.M("encrypt.kept"))
 	p.Afterwards(msg.M("encrypt.afterwards"))
 	p.Guards(encryptGuards(pl.In, nil)...)
@@ -43,7 +43,7 @@ func encrypt(pl *planner, r planning.Request) (engine.Plan, error) {
 	p.Stage("cipher", set.Title, set)
 	p.Stage("rewritten", msg.M("step.rewritten.title"), o.Await(stepkit.New("rewritten", o.Via, remote.Read),
 		func(_ context.Context, _ *engine.Exec, now etcdops.OperatorFacts) bool { return done(now.Encryption) }))
-	pl.settle(o, p, nil)
+	settle(pl, o, p, nil)
 	p.Stage("prove", msg.M("stage.prove"), pl.verifier.FinalStep(nil, verify.Options{Also: func(_ *engine.Exec, f etcdops.Facts) []Proof {
 		e, lack := f.Kubernetes.Operators.Encryption, msg.Msg{}
 		if !done(e) {

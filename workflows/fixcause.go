@@ -21,7 +21,7 @@ func fixCause(pl *planner, r planning.Request) (engine.Plan, error) {
 		return engine.Plan{}, badRequest(msg.M("fix.request.nothing", "nodes", unfixable))
 	}
 	p := newPlan(pl, r, msg.M("fix-cause.title", "nodes", r.Nodes))
-	p.Estimate(Estimate(nodeops.ProcedureFixCause, len(r.Nodes)))
+	p.Estimate(len(r.Nodes))
 	p.Kept(msg.M("fix.kept", "dir", fixcause.KeepDir(pl.In, r.Nodes[0], r.Tag)))
 	masks := slices.ContainsFunc(listSideEffects(pl.In), func(e sideeffect.Effect) bool { return e.Kind == sideeffect.MaskedUnit })
 	p.WayBack(msg.M("fix.way-back", "held", fixcause.KeepsEtcdDown(pl.In.Verdict, r.Nodes), "masks", masks))
@@ -31,7 +31,7 @@ func fixCause(pl *planner, r planning.Request) (engine.Plan, error) {
 }
 
 func rollbackFix(pl *planner, r planning.Request) (engine.Plan, error) {
-	p := pl.newRollback(r)
+	p := newRollback(pl, r)
 	p.Guards(fixcause.ListRollbackGuards(pl.In)...)
 	p.stages = fixcause.Steps{Builder: pl.Builder}.BuildRollback()
 	return p.finish()

@@ -28,11 +28,11 @@ func TestRunOfAnotherMachineHasNoPhrase(t *testing.T) {
 	down(&c.base.Facts, &c.base.Verdict, 1, brokenDB)
 	c.stop(1)
 	c.plan(nodeops.ProcedureRejoin)
-	if got, _ := c.planner().taken(c.request.Nodes); got.Result != engine.Pass {
+	if got, _ := c.planner().Taken(c.request.Nodes); got.Result != engine.Pass {
 		t.Fatalf("before any change: %+v", got)
 	}
 	c.planned().Data.Owner = "guest"
-	if got, _ := c.planner().taken(c.request.Nodes); got.Result != engine.Block || got.Override != "" {
+	if got, _ := c.planner().Taken(c.request.Nodes); got.Result != engine.Block || got.Override != "" {
 		t.Errorf("got %+v", got)
 	}
 }

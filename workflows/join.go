@@ -32,7 +32,7 @@ func join(pl *planner, r planning.Request) (engine.Plan, error) {
 	}
 	node := r.Nodes[0]
 	p := newPlan(pl, r, msg.M("join.title", "node", node))
-	p.Estimate(Estimate(nodeops.ProcedureJoin, 1))
+	p.Estimate(1)
 	p.Kept(msg.M("join.kept", "node", node, "aside", pl.In.AsideSuffix()))
 	p.WayBack(msg.M("join.way-back", "node", node))
 	p.Guards(joinGuards(pl.In, node)...)
@@ -60,7 +60,7 @@ func join(pl *planner, r planning.Request) (engine.Plan, error) {
 	if helper.Versions.CanLearner() {
 		p.Stage("promote", msg.M("rejoin.stage.promote", "member", label), pl.member.Promote(helper, node))
 	}
-	pl.updateRunningAPIs(p, r.Nodes)
+	updateRunningAPIs(pl, p, r.Nodes)
 	p.Stage("prove", msg.M("stage.prove"), pl.verifier.FinalStep([]string{node}, verify.Options{})...)
 	return p.finish()
 }

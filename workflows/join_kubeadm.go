@@ -20,7 +20,7 @@ import (
 func joinKubeadm(pl *planner, r planning.Request) (engine.Plan, error) {
 	in, node := pl.In, r.Nodes[0]
 	p := newPlan(pl, r, msg.M("kubejoin.title", "node", node))
-	p.Estimate(Estimate(nodeops.ProcedureJoin, 1))
+	p.Estimate(1)
 	p.Kept(msg.M("join.kept", "node", node, "aside", in.AsideSuffix()))
 	p.Guards(listKubeadmJoinGuards(in, node)...)
 	source, lack := kubejoin.Choose(in.Facts, in.Verdict, node)
@@ -44,9 +44,9 @@ func joinKubeadm(pl *planner, r planning.Request) (engine.Plan, error) {
 	p.Stage("set-up", msg.M("kubejoin.stage.files", "peer", source.Peer.Node), steps.installFiles()...)
 	if source.KeepsMember() {
 		p.NoReturn("start", msg.M("kubejoin.no-return"))
-		pl.startKubeadmMember(p, node)
+		startKubeadmMember(pl, p, node)
 	} else {
-		pl.addKubeadmMember(p, helper, node)
+		addKubeadmMember(pl, p, helper, node)
 	}
 	p.Stage("static-pods", msg.M("kubejoin.stage.pods"), steps.startPods(), steps.awaitAPIServer())
 	p.Stage("node", msg.M("kubejoin.stage.node"), steps.markNode())
@@ -54,7 +54,7 @@ func joinKubeadm(pl *planner, r planning.Request) (engine.Plan, error) {
 	return p.finish()
 }
 
-func (pl *planner) addKubeadmMember(p *draft, helper nodeops.NodeFacts, node string) {
+func addKubeadmMember(pl *planner, p *draft, helper nodeops.NodeFacts, node string) {
 	label := pl.In.Label(node)
 	if leaving := leavingMembers(pl.In, node); len(leaving) > 0 {
 		p.NoReturn("remove", msg.M("join.no-return", "members", query.MemberLabels(leaving)))
@@ -67,13 +67,13 @@ func (pl *planner) addKubeadmMember(p *draft, helper nodeops.NodeFacts, node str
 	}
 	p.Stage("add", msg.M("rejoin.stage.add", "member", label), pl.member.Add(helper, node))
 	p.Stage("env", msg.M("rejoin.stage.env"), pl.config.WriteRejoinEnv(node), pl.data.MakeDir(node))
-	pl.startKubeadmMember(p, node)
+	startKubeadmMember(pl, p, node)
 	if helper.Versions.CanLearner() {
 		p.Stage("promote", msg.M("rejoin.stage.promote", "member", label), pl.member.Promote(helper, node))
 	}
 }
 
-func (pl *planner) startKubeadmMember(p *draft, node string) {
+func startKubeadmMember(pl *planner, p *draft, node string) {
 	start := pl.service.UnmaskAndStart(node)
 	start.Look = []string{node} // The wait asks at the URLs and with the certificates of the last probe.
 	p.Stage("start", msg.M("rejoin.stage.start", "member", pl.In.Label(node)), start, pl.service.WaitCaughtUp(node))
@@ -170,7 +170,7 @@ func rollbackKubeadmJoin(pl *planner, r planning.Request) (engine.Plan, error) {
 	in, u := pl.In, pl.In.Undone
 	node := u.Request.Nodes[0]
 	source, _ := kubejoin.Choose(u.Facts, u.Verdict, node)
-	p := pl.newRollback(r)
+	p := newRollback(pl, r)
 	p.Kept(msg.M("kubejoin.rollback.kept", "dir", in.Host(node).RunDir(u.Request.Tag), "deletes", true))
 	p.Guards(rollbackPossible(in), requireMemberUntouched(u, node), guard.RequireReachable(u.Request.Nodes), in.RequireIdentity(u.Request.Nodes))
 	steps := newKubeadmJoinSteps(pl.Builder, node, source)

@@ -15,7 +15,7 @@ import (
 
 // replaceMember lists the stages of a rejoin behind the stop. The data go aside before the member is removed: from
 // then on the operator may bring the manifest back at any moment.
-func (pl *planner) replaceMember(op stepkit.Operator, p *draft, helper nodeops.NodeFacts, node string) {
+func replaceMember(pl *planner, op stepkit.Operator, p *draft, helper nodeops.NodeFacts, node string) {
 	label := pl.In.Label(node)
 	p.Kept(msg.M("openshift.rejoin.kept", "aside", pl.In.AsidePath(node)))
 	p.Stage("aside", msg.M("stage.aside"), pl.data.MoveAside(node), pl.data.MakeDir(node))
@@ -25,11 +25,11 @@ func (pl *planner) replaceMember(op stepkit.Operator, p *draft, helper nodeops.N
 	} else {
 		p.NoReturn(stageMembers, msg.M("rejoin.no-return-added", "member", label))
 	}
-	pl.addMembers(op, p, []string{node}, op.DeleteSecrets(node))
+	addMembers(pl, op, p, []string{node}, op.DeleteSecrets(node))
 	if alarmedAlone(pl.In, node) {
 		p.Stage("disarm", msg.M("rejoin.stage.disarm", "member", label), pl.member.Disarm(helper))
 	}
-	pl.settle(op, p, []string{node})
+	settle(pl, op, p, []string{node})
 	p.Stage("prove", msg.M("stage.prove"), pl.verifier.FinalStep([]string{node}, verify.Options{Also: op.VerifyIdle})...)
 }
 
@@ -37,14 +37,14 @@ const stageMembers = "members"
 
 // addMembers has the operator make members of some masters. All that needs the quorum guard off is one stage, so
 // that a run that was stopped in it, and has switched the guard on, switches it off again.
-func (pl *planner) addMembers(op stepkit.Operator, p *draft, nodes []string, first ...engine.Step) {
+func addMembers(pl *planner, op stepkit.Operator, p *draft, nodes []string, first ...engine.Step) {
 	p.Stage(stageMembers, msg.M("openshift.stage.members"), slices.Concat(
 		[]engine.Step{op.DisableQuorumGuard()}, first, []engine.Step{op.Redeploy(nodeops.PartEtcd), op.AwaitRollout(nodeops.PartEtcd, nodes...)})...)
 	p.Stage("guard-on", msg.M("step.guard-on.title"), op.EnableQuorumGuard())
 }
 
 // settle waits until the operators have nothing left to do. held are the nodes whose manifests they have written anew.
-func (pl *planner) settle(op stepkit.Operator, p *draft, held []string) {
+func settle(pl *planner, op stepkit.Operator, p *draft, held []string) {
 	p.Stage("retire", msg.M("openshift.stage.retire"), stepkit.Each(held, func(node string) engine.Step {
 		return pl.service.MoveManifests("retire", node, pl.In.Request.Tag)
 	})...)

@@ -21,7 +21,7 @@ import (
 
 // foundByScript lists the stages in which a script of the vendor's replaces the cluster. It finds everything stopped
 // and the old data renamed, so that it neither waits for ever nor deletes anything.
-func (pl *planner) foundByScript(p *draft, all []string, b nodeops.Snapshot) {
+func foundByScript(pl *planner, p *draft, all []string, b nodeops.Snapshot) {
 	script, node := pl.In.SeedScript()
 	h, tag, api := pl.Host(node).OpenShift(), pl.In.Request.Tag, pl.In.APIsToStop()
 	if script == nodeops.RestoreScript {
@@ -54,7 +54,7 @@ func (pl *planner) foundByScript(p *draft, all []string, b nodeops.Snapshot) {
 	if !pl.In.ReplacesPlane() { // otherwise they would write with keys that the restored cluster does not know
 		p.Stage("api-on", msg.M("stage.api-on"), pl.api.Start(api)...)
 	}
-	pl.handOver(stepkit.Operator{Builder: pl.Builder, Via: node}, p, all, script == nodeops.RestoreScript)
+	handOver(pl, stepkit.Operator{Builder: pl.Builder, Via: node}, p, all, script == nodeops.RestoreScript)
 }
 
 // checkPodman makes the step that finds a broken podman or a missing image while the cluster is still untouched.
@@ -97,20 +97,20 @@ func (sb restoreSteps) runScript(script, node string, all []string) engine.Step 
 
 // handOver lists the stages in which the operators take a cluster over that has just been started, in the order of the
 // vendor's document, and the proof. The first of them ends the way back.
-func (pl *planner) handOver(op stepkit.Operator, p *draft, all []string, restored bool) {
+func handOver(pl *planner, op stepkit.Operator, p *draft, all []string, restored bool) {
 	first := len(p.stages)
 	if pl.In.RenewsNodes() {
-		pl.renewKubelets(op, p, all)
+		renewKubelets(pl, op, p, all)
 	}
 	p.Stage("forget", msg.M("openshift.stage.forget"), stepkit.Each(pl.In.Gone(), op.DeleteNode)...)
 	// The members have new ids, for which the operator rolls etcd out in any case. Of a forced rollout the end is known.
 	parts, held := []string{nodeops.PartEtcd}, []string(nil)
 	if pl.In.RenewsNodes() {
-		pl.renewNetwork(op, p, all)
+		renewNetwork(pl, op, p, all)
 		parts = etcdops.PlaneParts()
 	}
 	if pl.In.UsesScript() || len(pl.In.Gone()) > 0 {
-		pl.addMembers(op, p, all)
+		addMembers(pl, op, p, all)
 		parts, held = query.Without(parts, []string{nodeops.PartEtcd}), all
 	} else {
 		p.Stage("guard-on", msg.M("step.guard-on.title"), op.EnableQuorumGuard()) // it may have been off when the data were saved
@@ -122,12 +122,12 @@ func (pl *planner) handOver(op stepkit.Operator, p *draft, all []string, restore
 	first += slices.IndexFunc(p.stages[first:], func(s engine.Stage) bool { return len(s.Steps) > 0 })
 	p.NoReturn(p.stages[first].ID, msg.M("openshift.no-return"))
 	p.WayBack(msg.M("openshift.way-back"))
-	pl.settle(op, p, held)
+	settle(pl, op, p, held)
 	p.Stage("prove", msg.M("stage.prove"), pl.verifier.FinalStep(all, verify.Options{Restored: restored, Also: op.VerifyIdle})...)
 }
 
 // renewKubelets restarts them. One that does not report then has certificates that are younger than the backup.
-func (pl *planner) renewKubelets(op stepkit.Operator, p *draft, all []string) {
+func renewKubelets(pl *planner, op stepkit.Operator, p *draft, all []string) {
 	p.Stage("kubelets", msg.M("openshift.stage.kubelets"), stepkit.Each(all, op.RestartKubelet)...)
 	p.Stage("requests", msg.M("step.requests.title"), op.ApproveRequests("requests", all, false))
 	p.Stage("kubelet-certs", msg.M("openshift.stage.kubelet-certs"), stepkit.Each(all, op.RenewKubeletCerts)...)
@@ -135,7 +135,7 @@ func (pl *planner) renewKubelets(op stepkit.Operator, p *draft, all []string) {
 }
 
 // renewNetwork has OVN-Kubernetes build its databases anew from the restored objects.
-func (pl *planner) renewNetwork(op stepkit.Operator, p *draft, all []string) {
+func renewNetwork(pl *planner, op stepkit.Operator, p *draft, all []string) {
 	databases := func(node string) engine.Step {
 		c, aside := pl.Host(node).OpenShift().NewOVNDatabases(pl.In.Request.Tag)
 		return pl.DoneWhenExists(stepkit.New("ovn", node, remote.Change), aside, pl.On(node, c, nil))

@@ -6,8 +6,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/sideeffect"
+	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/live"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/stepkit"
@@ -28,18 +31,34 @@ type planner struct {
 	verifier verify.Verifier
 	// outline, where there is one, takes the stages in place of a plan.
 	outline func(*draft)
-	// resurvey is nil except for a rebuild from another machine, and for its rollback.
-	resurvey *resurvey
+	Frame   Frame
 }
 
-// newPlanner returns the planner of a request. site may be nil for a plan that is never run.
-func newPlanner(site Site, s planning.Stored, r planning.Request) *planner {
+// Frame adds to a plan what no procedure decides for itself. It needs to know all procedures, so package workflows has it.
+type Frame interface {
+	// Begin adds the statement of loss, the guards of every plan, and the checks of a resume.
+	Begin(pl *planner, d *draft)
+	// CompareTaken compares a run that comes from another machine with what the nodes show now.
+	CompareTaken(pl *planner, nodes []string) (found engine.Finding, unseen []string)
+	// Estimate returns how long the requested procedure takes on a number of nodes, with further stages.
+	Estimate(in *planning.Input, nodes int, further time.Duration) time.Duration
+	// ListSideEffects returns what the requested procedure undoes or widens.
+	ListSideEffects(in *planning.Input) []sideeffect.Effect
+}
+
+// NewPlanner returns the planner of a request. site may be nil for a plan that is never run.
+func NewPlanner(frame Frame, site Site, s planning.Stored, r planning.Request) *planner {
 	b := &stepkit.Builder{In: planning.NewInput(s, r), Live: live.NewView(site, s.Facts, s.Verdict)}
 	return &planner{
-		Builder: b, service: stepkit.Service{Builder: b}, data: stepkit.Data{Builder: b}, config: stepkit.Config{Builder: b},
+		Builder: b, Frame: frame, service: stepkit.Service{Builder: b}, data: stepkit.Data{Builder: b}, config: stepkit.Config{Builder: b},
 		certs: stepkit.Certs{Builder: b}, member: stepkit.Member{Builder: b}, snapshot: stepkit.Snapshot{Builder: b},
 		api: stepkit.API{Builder: b}, verifier: verify.Verifier{In: b.In, Live: b.Live},
 	}
+}
+
+// Taken is Frame.CompareTaken as the engine calls it.
+func (pl *planner) Taken(nodes []string) (found engine.Finding, unseen []string) {
+	return pl.Frame.CompareTaken(pl, nodes)
 }
 
 // operatorVia returns the builder of OpenShift's steps, on the helper if that works.

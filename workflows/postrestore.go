@@ -23,7 +23,7 @@ func postRestore(pl *planner, r planning.Request) (engine.Plan, error) {
 		return engine.Plan{}, badRequest(msg.M("request.delete-node", "name", r.DeleteNodes[i]))
 	}
 	p := newPlan(pl, r, msg.M("postrestore.title"))
-	p.Estimate(Estimate(nodeops.ProcedurePostRestore, 1))
+	p.Estimate(1)
 	p.Kept(msg.M("postrestore.kept"))
 	p.Guards(postRestoreGuards(pl.In, nil)...)
 	steps := postRestoreSteps{Builder: pl.Builder, Via: chooseKubectlNode(f)}

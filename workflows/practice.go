@@ -3,7 +3,6 @@ package workflows
 import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
@@ -17,12 +16,12 @@ func practice(pl *planner, r planning.Request) (engine.Plan, error) {
 	all := planning.SeedNodes(pl.In.Facts, nil)
 	source, serves := pl.In.ChooseHelper()
 	p := newPlan(pl, r, msg.M("practice.title", "cluster", pl.In.Facts.Config.Cluster))
-	p.Estimate(Estimate(nodeops.ProcedurePractice, 1))
+	p.Estimate(1)
 	p.Kept(msg.M("practice.kept", "aside", pl.In.AsideSuffix()))
 	p.Guards(guard.RequireStaging(all), guard.RequireAllHealthy(), guard.RequireEqualData())
 	p.Guards(restoreGuards(pl.In, all, ofNode(source.Node))...)
 	if serves {
-		pl.replaceCluster(p, all, stepkit.NewPending(pl.In, source.Node), answering)
+		replaceCluster(pl, p, all, stepkit.NewPending(pl.In, source.Node), answering)
 	}
 	return p.finish()
 }

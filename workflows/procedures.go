@@ -95,7 +95,7 @@ func procedures() []procedure {
 			again: again{needless: noneBegun(planning.StepAddress, planning.StepEnv), right: restartRight},
 		},
 		{
-			name: nodeops.ProcedureRejoin, scope: OneNode, build: rejoin, waits: 15 * time.Minute, takes: always(20 * time.Second), perGB: copyingPerGB,
+			name: nodeops.ProcedureRejoin, scope: OneNode, build: rejoinOrRebuild, waits: 15 * time.Minute, takes: always(20 * time.Second), perGB: copyingPerGB,
 			offered: func(f etcdops.Facts, v etcdops.Verdict) []string {
 				nodes := repairable(nodeops.ProcedureRejoin)(f, v)
 				return nodes[:min(1, len(nodes))]
@@ -173,6 +173,14 @@ func operatedProcedures() []procedure {
 		{name: nodeops.ProcedureEncrypt, operated: true, build: encrypt, takes: always(rewriting), offered: whileEncryption(false), guards: encryptGuards},
 		{name: nodeops.ProcedureDecrypt, operated: true, build: encrypt, takes: always(rewriting), offered: whileEncryption(true), guards: encryptGuards},
 	}
+}
+
+// rejoinOrRebuild plans a rejoin. A blank node gets its files from a full backup first.
+func rejoinOrRebuild(pl *planner, r planning.Request) (engine.Plan, error) {
+	if pl.In.Rebuild != nil && len(r.Nodes) == 1 {
+		return rebuildMember(pl, r)
+	}
+	return rejoin(pl, r)
 }
 
 func always(d time.Duration) func(int) time.Duration { return func(int) time.Duration { return d } }

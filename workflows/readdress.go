@@ -6,7 +6,6 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
@@ -30,7 +29,7 @@ func readdress(pl *planner, r planning.Request) (engine.Plan, error) {
 		return engine.Plan{}, badRequest(msg.M("request.readdress"))
 	}
 	p := newPlan(pl, r, msg.M("readdress.title", "members", pl.In.Labels(r.Nodes)))
-	p.Estimate(Estimate(nodeops.ProcedureReaddress, len(r.Nodes)))
+	p.Estimate(len(r.Nodes))
 	p.Kept(msg.M("readdress.kept", "moves", movesSaid(pl.In)))
 	p.WayBack(msg.M("readdress.way-back"))
 	p.Guards(readdressGuards(pl.In, r.Nodes)...)
@@ -58,7 +57,7 @@ func readdress(pl *planner, r planning.Request) (engine.Plan, error) {
 	p.Stage("others", msg.M("readdress.stage.others"), stepkit.Each(othersToTell(pl.In, r.Nodes), func(node string) engine.Step {
 		return pl.config.WriteAddresses(node, "env-others")
 	})...)
-	pl.updateRunningAPIs(p, r.Nodes, told...)
+	updateRunningAPIs(pl, p, r.Nodes, told...)
 	p.Stage("prove", msg.M("stage.prove"), pl.verifier.FinalStep(r.Nodes, verify.Options{})...)
 	return p.finish()
 }

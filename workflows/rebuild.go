@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -29,7 +30,8 @@ func rebuildCluster(pl *planner, r planning.Request) (engine.Plan, error) {
 		return engine.Plan{}, badRequest(msg.M("request.snapshot"))
 	}
 	all, source := in.Targets(), in.Snapshots[0]
-	p := pl.newRebuild(r, titleRestore(r, "rebuild.title", len(all)))
+	p := newRebuild(pl, r, titleRestore(r, "rebuild.title", len(all)))
+	p.Estimate(1)
 	p.Guards(rebuildClusterGuards(in, query.Without(query.NodeNames(in.Facts), in.Gone()))...)
 	p.Guards(guard.RequireTrustedSnapshot(in.Snapshots), guard.RequireIntactSnapshot(in.Snapshots, in.Facts.Copies),
 		requireFullBackup(*in.Rebuild), requireOldMembersGone(*in.Rebuild, in.Gone()))
@@ -43,7 +45,7 @@ func rebuildCluster(pl *planner, r planning.Request) (engine.Plan, error) {
 	p.WayBack(msg.M("rebuild.way-back"))
 
 	steps := restoreSteps{pl.Builder}
-	pl.installFiles(p, stepkit.Each(all, func(node string) engine.Step { return pl.snapshot.Upload(source, node) })...)
+	installFiles(pl, p, stepkit.Each(all, func(node string) engine.Step { return pl.snapshot.Upload(source, node) })...)
 	p.Stage("prepare", msg.M("restore.stage.prepare"), steps.prepare(all, source)...)
 	p.Stage("place", msg.M("rebuild.stage.place"), stepkit.Each(all, func(node string) engine.Step {
 		s := steps.placeRestored(node)
@@ -52,8 +54,8 @@ func rebuildCluster(pl *planner, r planning.Request) (engine.Plan, error) {
 	})...)
 	p.Stage("env", msg.M("restore.stage.env"), append(pl.config.WriteRestoreEnv(all), buildPerBlankNode(pl.Builder, rebuildSteps.EnableEtcd)...)...)
 	p.Stage("old-gone", msg.M("rebuild.stage.old-gone"), verifyOldClusterGone(pl.Builder))
-	pl.startAll(p, all, in.APIsToStop())
-	pl.installPods(p)
+	startAll(pl, p, all, in.APIsToStop())
+	installPods(pl, p)
 	return p.finish()
 }
 
@@ -62,7 +64,9 @@ func rebuildCluster(pl *planner, r planning.Request) (engine.Plan, error) {
 func rebuildMember(pl *planner, r planning.Request) (engine.Plan, error) {
 	in, node := pl.In, r.Nodes[0]
 	helper, ok := in.ChooseJoinHelper(node)
-	p := pl.newRebuild(r, msg.M("rebuild-member.title", "node", node))
+	p := newRebuild(pl, r, msg.M("rebuild-member.title", "node", node))
+	const installing = 40 * time.Second
+	p.EstimatePlus(1, installing)
 	p.Guards(rebuildMemberGuards(in, node)...)
 	p.Guards(requireFullBackup(*in.Rebuild))
 	if !ok || len(in.Rebuild.Targets) == 0 {
@@ -75,22 +79,21 @@ func rebuildMember(pl *planner, r planning.Request) (engine.Plan, error) {
 
 	p.Stage("way-back", msg.M("stage.way-back"), pl.snapshot.Save(helper.Node)...)
 	p.Stage("copy", msg.M("rejoin.stage.copy"), pl.snapshot.CopyToSecondNode(helper.Node, node)...)
-	pl.installFiles(p)
+	installFiles(pl, p)
 	p.Stage("enable", msg.M("rebuild.stage.enable"), buildPerBlankNode(pl.Builder, rebuildSteps.EnableEtcd)...)
-	pl.addMemberAgain(p, helper, node)
-	pl.installPods(p)
+	addMemberAgain(pl, p, helper, node)
+	installPods(pl, p)
 	return p.finish()
 }
 
-func (pl *planner) newRebuild(r planning.Request, title msg.Msg) *draft {
+func newRebuild(pl *planner, r planning.Request, title msg.Msg) *draft {
 	p := newPlan(pl, r, title)
-	p.Estimate(Estimate(nodeops.ProcedureRebuild, 1))
 	p.Kept(msg.M("rebuild.kept", "aside", pl.In.AsideSuffix()))
 	return p
 }
 
 // installFiles lists the stages up to nodes that have all their files, and run nothing.
-func (pl *planner) installFiles(p *draft, uploads ...engine.Step) {
+func installFiles(pl *planner, p *draft, uploads ...engine.Step) {
 	p.Stage("images", msg.M("rebuild.stage.images"), buildPerBlankNode(pl.Builder, rebuildSteps.PullImages)...)
 	p.Stage("upload", msg.M("rebuild.stage.upload"), append(uploads, buildPerBlankNode(pl.Builder, rebuildSteps.UploadFiles)...)...)
 	p.Stage("files", msg.M("rebuild.stage.files"), buildPerBlankNode(pl.Builder, rebuildSteps.InstallFiles)...)
@@ -98,7 +101,7 @@ func (pl *planner) installFiles(p *draft, uploads ...engine.Step) {
 
 // installPods adds the stage for the other static pods before that of the API servers, which they may depend on or
 // balance.
-func (pl *planner) installPods(p *draft) {
+func installPods(pl *planner, p *draft) {
 	at := slices.IndexFunc(p.stages, func(s engine.Stage) bool { return s.ID == "api-on" })
 	p.stages = slices.Insert(p.stages, at, engine.Stage{ID: "static-pods", Title: msg.M("rebuild.stage.finish-files"), Steps: buildPerBlankNode(pl.Builder, rebuildSteps.InstallPods)})
 }
@@ -221,7 +224,7 @@ func listRoots(f etcdops.Facts) (roots []string) {
 // no empty cluster.
 func rollbackRebuild(pl *planner, r planning.Request) (engine.Plan, error) {
 	in, u := pl.In, pl.In.Undone
-	p := pl.newRollback(r)
+	p := newRollback(pl, r)
 	p.Kept(msg.M("rebuild.rollback.kept", "deletes", true, "aside", in.AsideSuffix(), "dir", in.Host(in.Rebuild.Nodes()[0]).RunDir(u.Request.Tag)))
 	nodes := in.Rebuild.Nodes()
 	p.Guards(rollbackPossible(in), guard.RequireReachable(nodes), in.RequireIdentity(nodes), laterChanges(in), rollbackServing(in), rollbackWrites(in))

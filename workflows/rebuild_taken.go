@@ -64,7 +64,7 @@ func newTakenPlanner(ctx context.Context, site Site, f etcdops.Facts, s planning
 	}
 	pl := newPlanner(site, s, r)
 	targets, err := pl.In.Rebuild.SurveyAgain(ctx, local, f.Nodes)
-	pl.resurvey = &resurvey{targets}
+	pl.Frame = frame{&resurvey{targets}}
 	return pl, err
 }
 

@@ -117,11 +117,11 @@ func TestNoStoredFactOfARebuildReachesACommandUncompared(t *testing.T) {
 func TestRebuildIsNotTakenUnchecked(t *testing.T) {
 	c := newTakenRebuild(false)
 	pl := newPlanner(nil, c.stored, c.request)
-	if found, _ := pl.taken([]string{"master-1"}); found.Reason.ID != "guard.run-known.rebuild" {
+	if found, _ := pl.Taken([]string{"master-1"}); found.Reason.ID != "guard.run-known.rebuild" {
 		t.Errorf("without its backup: %+v", found)
 	}
-	pl.resurvey = &resurvey{}
-	if _, unseen := pl.taken([]string{"master-1"}); len(unseen) != 1 {
+	pl.Frame = frame{&resurvey{}}
+	if _, unseen := pl.Taken([]string{"master-1"}); len(unseen) != 1 {
 		t.Error("a node that was not surveyed again counts as compared")
 	}
 }

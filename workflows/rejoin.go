@@ -30,13 +30,10 @@ func rejoin(pl *planner, r planning.Request) (engine.Plan, error) {
 	if len(r.Nodes) != 1 {
 		return engine.Plan{}, badRequest(msg.M("request.rejoin"))
 	}
-	if pl.In.Rebuild != nil {
-		return rebuildMember(pl, r)
-	}
 	node := r.Nodes[0]
 	label := pl.In.Label(node)
 	p := newPlan(pl, r, msg.M("rejoin.title", "member", label, "node", node))
-	p.Estimate(Estimate(nodeops.ProcedureRejoin, 1))
+	p.Estimate(1)
 	p.Kept(msg.M("rejoin.kept", "aside", pl.In.AsidePath(node)))
 	p.WayBack(msg.M("rejoin.way-back"))
 	p.Guards(rejoinGuards(pl.In, node)...)
@@ -54,15 +51,15 @@ func rejoin(pl *planner, r planning.Request) (engine.Plan, error) {
 	p.Stage("stop", msg.M("rejoin.stage.stop", "member", label), pl.service.MaskAndStop(node,
 		guard.RequireUnhealthy(node), guard.RequireQuorumAfterRemoval(node)))
 	if pl.In.Operated() {
-		pl.replaceMember(pl.operatorVia(helper.Node), p, helper, node)
+		replaceMember(pl, pl.operatorVia(helper.Node), p, helper, node)
 		return p.finish()
 	}
-	pl.addMemberAgain(p, helper, node)
+	addMemberAgain(pl, p, helper, node)
 	return p.finish()
 }
 
 // addMemberAgain lists the stages that follow the stop of a node's member.
-func (pl *planner) addMemberAgain(p *draft, helper nodeops.NodeFacts, node string) {
+func addMemberAgain(pl *planner, p *draft, helper nodeops.NodeFacts, node string) {
 	label := pl.In.Label(node)
 	if m, listed := pl.In.Facts.MemberOf(node); listed {
 		p.NoReturn("remove", msg.M("rejoin.no-return", "member", label))

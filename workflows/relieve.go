@@ -35,7 +35,7 @@ func relieve(pl *planner, r planning.Request) (engine.Plan, error) {
 		return engine.Plan{}, badRequest(msg.M("request.relieve"))
 	}
 	p := newPlan(pl, r, reliefTitle(pl.In, r.Nodes))
-	p.Estimate(Estimate(nodeops.ProcedureRelieve, len(r.Nodes)))
+	p.Estimate(len(r.Nodes))
 	p.Kept(msg.M("relieve.kept"))
 	down := endedOn(pl.In, r.Nodes)
 	p.Guards(relieveGuards(pl.In, r.Nodes)...)

@@ -33,7 +33,7 @@ func remove(pl *planner, r planning.Request) (engine.Plan, error) {
 	lost := pl.In.GoneMembers()
 	names := query.MemberLabels(lost)
 	p := newPlan(pl, r, msg.M("remove.title", "n", len(names), "members", names))
-	p.Estimate(Estimate(nodeops.ProcedureRemove, len(r.Nodes)))
+	p.Estimate(len(r.Nodes))
 	p.Kept(msg.M("remove.kept", "spare", pl.In.Verdict.Quorum.Spare(), "then", spareWithout(pl.In, lost)))
 	p.WayBack(msg.M("remove.way-back"))
 	p.NoReturn("remove", msg.M("remove.no-return", "members", names))
@@ -55,7 +55,7 @@ func remove(pl *planner, r planning.Request) (engine.Plan, error) {
 		p.Stage("secrets", msg.M("openshift.stage.secrets"), stepkit.Each(r.Nodes, pl.operatorVia(helper.Node).DeleteSecrets)...)
 	}
 	p.Stage("env", msg.M("remove.stage.env"), removal.forgetInSettings(lost)...)
-	pl.updateRunningAPIs(p, nil)
+	updateRunningAPIs(pl, p, nil)
 	p.Stage("prove", msg.M("stage.prove"), pl.verifier.FinalStep(nil, verify.Options{})...)
 	return p.finish()
 }

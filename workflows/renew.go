@@ -47,7 +47,7 @@ func renew(pl *planner, r planning.Request) (engine.Plan, error) {
 	}
 	all, kube := query.Renewals(pl.In.Facts, r.Nodes), newKubeCertSteps(pl.Builder)
 	p := newPlan(pl, r, msg.M("renew.title", "members", pl.In.Labels(r.Nodes)))
-	p.Estimate(Estimate(nodeops.ProcedureRenew, len(r.Nodes)) + kube.Estimate())
+	p.EstimatePlus(len(r.Nodes), kube.Estimate())
 	p.Kept(msg.M("renew.kept", "suffix", pl.In.AsideSuffix()))
 	p.WayBack(msg.M("renew.way-back"))
 	if kube.AnyExpired() || slices.ContainsFunc(all, func(c query.Renewal) bool {

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
@@ -22,7 +21,7 @@ func restart(pl *planner, r planning.Request) (engine.Plan, error) {
 		return engine.Plan{}, badRequest(msg.M("request.restart"))
 	}
 	p := newPlan(pl, r, msg.M("restart.title", "members", pl.In.Labels(r.Nodes)))
-	p.Estimate(Estimate(nodeops.ProcedureRestart, len(r.Nodes)))
+	p.Estimate(len(r.Nodes))
 	p.Kept(msg.M("restart.kept"))
 	p.WayBack(msg.M("restart.way-back"))
 	p.Guards(restartGuards(pl.In, r.Nodes)...)
@@ -33,7 +32,7 @@ func restart(pl *planner, r planning.Request) (engine.Plan, error) {
 				pl.api.Stop(api), []engine.Step{pl.service.Restart(node), pl.service.WaitHealthy(node)}, pl.api.Start(api))...)
 		}
 	} else {
-		p.Stage("way-back", msg.M("stage.way-back"), pl.saveSurvivors()...)
+		p.Stage("way-back", msg.M("stage.way-back"), saveSurvivors(pl)...)
 		title := msg.M("restart.stage.all")
 		if len(r.Nodes) == 1 {
 			title = msg.M("restart.stage.one", "member", pl.In.Label(r.Nodes[0]))
@@ -73,7 +72,7 @@ func restartGuards(in *planning.Input, nodes []string) []guard.Rule {
 
 // saveSurvivors takes a snapshot of each member that runs without a quorum. Where that needs a
 // login there is none to be had, because logging in needs quorum.
-func (pl *planner) saveSurvivors() []engine.Step {
+func saveSurvivors(pl *planner) []engine.Step {
 	if pl.In.Facts.Auth.NeedsLogin() {
 		return nil
 	}

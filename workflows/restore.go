@@ -34,13 +34,13 @@ func restore(pl *planner, r planning.Request) (engine.Plan, error) {
 	source := pl.In.Snapshots[0]
 	all := planning.SeedNodes(pl.In.Facts, pl.In.Gone())
 	p := newPlan(pl, r, titleRestore(r, "restore.title", len(all)))
-	p.Estimate(Estimate(nodeops.ProcedureRestore, 1))
+	p.Estimate(1)
 	p.Kept(msg.M("restore.kept", "aside", pl.In.AsideSuffix()))
 	p.Guards(restoreGuards(pl.In, all, pl.In.ChosenCopy)...)
 	p.Guards(guardLaterWrites(pl.In, newerThanSnapshot(pl.In)))
 	p.Guards(listSnapshotGuards(pl.In, pl.In.Operated() || isReplayComplete(pl.In))...)
 	b, from := sourceOf(pl.In, source)
-	pl.replaceCluster(p, all, b, from)
+	replaceCluster(pl, p, all, b, from)
 	return p.finish()
 }
 
@@ -92,9 +92,9 @@ const (
 // puts them back at any time. What changes is its price. Up to "env" nobody has
 // seen the new cluster; from "start" on clients write into it, and what they
 // write is in no old data. So that stage is shown.
-func (pl *planner) replaceCluster(p *draft, all []string, b nodeops.Snapshot, from origin) {
+func replaceCluster(pl *planner, p *draft, all []string, b nodeops.Snapshot, from origin) {
 	if pl.In.UsesScript() {
-		pl.foundByScript(p, all, b)
+		foundByScript(pl, p, all, b)
 		return
 	}
 	if pl.In.Request.Procedure == nodeops.ProcedurePractice {
@@ -156,11 +156,11 @@ func (pl *planner) replaceCluster(p *draft, all []string, b nodeops.Snapshot, fr
 	if moved := movedNodes(pl.In.Facts, pl.In.Verdict); len(moved) > 0 {
 		p.Stage("kube", msg.M("readdress.stage.kube"), pl.config.WriteKubeAddresses(api...)...)
 	}
-	pl.startAll(p, all, api)
+	startAll(pl, p, all, api)
 }
 
 // startAll lists the stages from the start of the restored members to the proof.
-func (pl *planner) startAll(p *draft, all, api []string) {
+func startAll(pl *planner, p *draft, all, api []string) {
 	starts := make([]engine.Step, len(all))
 	for i, node := range all {
 		starts[i] = restoreSteps{pl.Builder}.startNew(node, all[:i]...)
@@ -170,7 +170,7 @@ func (pl *planner) startAll(p *draft, all, api []string) {
 	p.Stage("api-list", msg.M("servers.stage.while-off"), endpointSteps{pl.Builder}.updateStoppedAPIs(api)...)
 	p.Stage("api-on", msg.M("stage.api-on"), pl.api.Start(api)...)
 	if pl.In.Operated() && len(all) > 0 {
-		pl.handOver(stepkit.Operator{Builder: pl.Builder, Via: all[0]}, p, all, true)
+		handOver(pl, stepkit.Operator{Builder: pl.Builder, Via: all[0]}, p, all, true)
 		return
 	}
 	p.Stage("prove", msg.M("stage.prove"), pl.verifier.FinalStep(all, verify.Options{Restored: true})...)

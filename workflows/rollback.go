@@ -56,7 +56,7 @@ func Rollback(ctx context.Context, site Site, f etcdops.Facts, v etcdops.Verdict
 	if err != nil || !state.Taken {
 		return back, err
 	}
-	found, unseen := pl.taken(back.Nodes)
+	found, unseen := pl.Taken(back.Nodes)
 	if len(unseen) > 0 && !found.Stops() {
 		return back, fmt.Errorf("%w: %w", engine.ErrRefused, msg.Error{Msg: msg.M("engine.taken-unseen", "nodes", unseen)})
 	}
@@ -118,7 +118,7 @@ func rollback(pl *planner, r planning.Request) (engine.Plan, error) {
 	if pl.In.JoinsKubeadmNode() {
 		return rollbackKubeadmJoin(pl, r)
 	}
-	p := pl.newRollback(r)
+	p := newRollback(pl, r)
 	p.Guards(rollbackGuards(pl.In)...)
 	if u.MayServe() && len(u.BegunOn(planning.StepAPIOff)) < len(u.Hosts()) { // elsewhere the rollback restarts them itself
 		p.Afterwards(msg.M("rollback.afterwards"))
@@ -164,7 +164,7 @@ func rollback(pl *planner, r planning.Request) (engine.Plan, error) {
 	if u.Verdict.State != etcdops.ClusterReplaced {
 		p.Stage("api-on", msg.M("stage.api-on"), pl.api.Start(off)...)
 	}
-	pl.restartAPIsInTurn(p, alone, undo.revertEndpoints)
+	restartAPIsInTurn(pl, p, alone, undo.revertEndpoints)
 	if u.Unapproved {
 		p.Stage("withdraw", msg.M("rollback.stage.withdraw"), stepkit.Each(u.Hosts(), undo.withdraw)...)
 	}
@@ -174,7 +174,7 @@ func rollback(pl *planner, r planning.Request) (engine.Plan, error) {
 
 // newRollback is newPlan for a rollback: its basis is the facts of now beside
 // the run that is taken back, while the steps work from the facts of then.
-func (pl *planner) newRollback(r planning.Request) *draft {
+func newRollback(pl *planner, r planning.Request) *draft {
 	now, verdict := pl.Live.Latest()
 	u := pl.In.Undone
 	p := newPlan(pl, r, msg.M("rollback.title", "run", u.Run, "what", u.Title))
@@ -182,7 +182,7 @@ func (pl *planner) newRollback(r planning.Request) *draft {
 	p.Basis(stripJournals(planning.Stored{Facts: now, Verdict: verdict, Undone: pl.In.Stored.Undone}))
 	p.Identity(rollbackIdentity(pl.In, now))
 	p.FactsAt(now.CollectedAt)
-	p.Estimate(Estimate(nodeops.ProcedureRollback, 1))
+	p.Estimate(1)
 	switch {
 	case len(u.BegunOn(planning.StepPlace)) > 0:
 		p.Kept(msg.M("rollback.kept", "aside", pl.In.AsideSuffix()))

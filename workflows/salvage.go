@@ -28,15 +28,15 @@ func salvage(pl *planner, r planning.Request) (engine.Plan, error) {
 	source, runs := pl.In.SalvageSource()
 	label := pl.In.Label(source.Node)
 	p := newPlan(pl, r, msg.M("salvage.title", "member", label, "node", source.Node))
-	p.Estimate(Estimate(nodeops.ProcedureSalvage, 1))
+	p.Estimate(1)
 	p.Kept(msg.M("restore.kept", "aside", pl.In.AsideSuffix()))
 	p.Guards(salvageGuards(pl.In, all)...)
 	switch {
 	case source.Node == "":
 	case runs && !pl.In.Facts.Auth.NeedsLogin(): // a login needs quorum
-		pl.replaceCluster(p, all, stepkit.NewPending(pl.In, source.Node), answering)
+		replaceCluster(pl, p, all, stepkit.NewPending(pl.In, source.Node), answering)
 	default:
-		pl.replaceCluster(p, all, stepkit.NewPending(pl.In, source.Node), silent)
+		replaceCluster(pl, p, all, stepkit.NewPending(pl.In, source.Node), silent)
 	}
 	return p.finish()
 }

@@ -243,7 +243,7 @@ func (sb endpointSteps) apiListStep(id planning.StepKind, node string, change en
 
 // restartAPIsInTurn adds a stage for each of some API servers that run: it goes off, its manifest is
 // changed, and it comes back. The next one follows when this one is ready, if it was before.
-func (pl *planner) restartAPIsInTurn(p *draft, nodes []string, change func(node string) engine.Step) {
+func restartAPIsInTurn(pl *planner, p *draft, nodes []string, change func(node string) engine.Step) {
 	for _, node := range nodes {
 		list := change(node)
 		off, on := pl.api.Stop([]string{node})[0], pl.api.Start([]string{node})[0]
@@ -269,11 +269,11 @@ func (sb endpointSteps) updateStoppedAPIs(off []string) []engine.Step {
 
 // updateRunningAPIs gives the API servers that the run has not taken off their new lists, when the
 // members are proved to be healthy.
-func (pl *planner) updateRunningAPIs(p *draft, repaired []string, told ...string) {
+func updateRunningAPIs(pl *planner, p *draft, repaired []string, told ...string) {
 	if nodes := query.Without(endpointList{pl.In}.apisToUpdate(), told); len(nodes) > 0 {
-		p.Estimate(Estimate(pl.In.Request.Procedure, len(pl.In.Request.Nodes)) + time.Duration(len(nodes))*tellTime)
+		p.EstimatePlus(len(pl.In.Request.Nodes), time.Duration(len(nodes))*tellTime)
 		p.Stage("members", msg.M("servers.stage.members"), endpointSteps{pl.Builder}.waitForMembers(repaired))
-		pl.restartAPIsInTurn(p, nodes, endpointSteps{pl.Builder}.setEndpoints)
+		restartAPIsInTurn(pl, p, nodes, endpointSteps{pl.Builder}.setEndpoints)
 	}
 }
 

@@ -20,13 +20,13 @@ import (
 // where the data lie, whose they are. So the steps are made once more, of what each node shows of
 // that now, and must come out the same.
 
-// taken compares what the run would do on some nodes with what these show now; see
+// CompareTaken compares what the run would do on some nodes with what these show now; see
 // engine.Plan.Taken.
-func (pl *planner) taken(nodes []string) (found engine.Finding, unseen []string) {
-	compare := planComparison{in: pl.In, resurvey: pl.resurvey}
+func (fr frame) CompareTaken(pl *planner, nodes []string) (found engine.Finding, unseen []string) {
+	compare := planComparison{in: pl.In, resurvey: fr.resurvey}
 	f, _ := pl.Live.Latest()
 	for _, node := range nodes {
-		if n, ok := f.NodeByName(node); ok && !n.Reachable || slices.Contains(pl.resurvey.listMissing(pl.In), node) {
+		if n, ok := f.NodeByName(node); ok && !n.Reachable || slices.Contains(fr.resurvey.listMissing(pl.In), node) {
 			unseen = append(unseen, node)
 		}
 	}

@@ -235,16 +235,9 @@ func newPlan(pl *planner, r planning.Request, title msg.Msg) *draft {
 	b.Identity(identity(basis))
 	b.FactsAt(f.CollectedAt)
 	b.Refresh(pl.Live.Refresh)
-	b.Taken(pl.taken)
-	loss := stateLoss(pl.In)
-	b.Loss(loss).Lost(listLost(pl.In, loss)...)
+	b.Taken(pl.Taken)
 	d := &draft{Builder: b, pl: pl}
-	if pl.In.Undone == nil { // a rollback has guards of its own on every step, and asks for no phrase again
-		b.Again(pl.again)
-		d.Guards(goneRules(pl.In)...)
-		d.Guards(authRules(pl.In)...)
-		d.Guards(listConsentRules(pl.In)...)
-	}
+	pl.Frame.Begin(pl, d)
 	return d
 }
 
