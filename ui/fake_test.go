@@ -17,6 +17,7 @@ import (
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/report"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 // The fake stands for the program, not for a cluster: the wizard's behaviour
@@ -205,8 +206,8 @@ func (f *fake) plan2() engine.Plan {
 
 func (f *fake) Report(_ context.Context, run backend.Run) (report.Summary, error) {
 	f.wait(500 * time.Millisecond)
-	proof := func(en, ru, d string) workflows.Proof {
-		return workflows.Proof{Title: f.say(en, ru), Result: workflows.Proved, Detail: msg.Raw(d), Evidence: []msg.Msg{msg.Raw("etcdctl endpoint status --cluster -w json"), msg.Raw(d)}}
+	proof := func(en, ru, d string) verify.Proof {
+		return verify.Proof{Title: f.say(en, ru), Result: verify.Proved, Detail: msg.Raw(d), Evidence: []msg.Msg{msg.Raw("etcdctl endpoint status --cluster -w json"), msg.Raw(d)}}
 	}
 	r := report.Summary{
 		Loss: loseNothing().Done(), ClusterState: f.leaves,
@@ -216,7 +217,7 @@ func (f *fake) Report(_ context.Context, run backend.Run) (report.Summary, error
 		},
 		Path: "/home/ops/.local/state/novatui/runs/" + run.ID() + "/report.md", Markdown: "# Report\n\netcd is healthy.\n", Proved: true,
 		Headline: f.say("Verified at 14:05:02, 1m51s after the start: etcd is healthy.", "Проверено в 14:05:02, через 1 мин 51 с после начала: etcd исправен."),
-		Proofs: []workflows.Proof{
+		Proofs: []verify.Proof{
 			proof("all three members started and healthy", "все три участника запущены и исправны", "3 / 3"),
 			proof("one leader", "один лидер", "etcd1 (8e9e05c52164694d)"),
 			proof("one cluster ID", "один ID кластера", "dae05cd826ec589"),
@@ -237,8 +238,8 @@ func (f *fake) Report(_ context.Context, run backend.Run) (report.Summary, error
 	if f.state() != "healthy" {
 		r.Proved = false
 		r.Headline = f.say("Not verified: etcd2 is not in the cluster.", "Не подтверждено: etcd2 не в кластере.")
-		r.Proofs[0].Result = workflows.Disproved
-		r.Proofs[3].Result = workflows.Unproved
+		r.Proofs[0].Result = verify.Disproved
+		r.Proofs[3].Result = verify.Unproved
 	}
 	return r, nil
 }

@@ -17,11 +17,12 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/ui/screens"
 	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
 // offlineSite lets the planner work from stored facts alone.
-type offlineSite struct{ workflows.Site }
+type offlineSite struct{ draft.Site }
 
 func (offlineSite) OwnProgram() (none nodeops.OwnProgram) { return none }
 
@@ -140,7 +141,7 @@ func TestGoneNodesShareOneReason(t *testing.T) {
 	plan := buildLabPlan(t, "restore")
 	for _, node := range []string{"master-4", "master-5"} {
 		plan.Guards = append(plan.Guards, engine.Finding{
-			ID: "gone:" + node, Result: engine.Block, Reason: msg.M("guard.gone.lost", "node", node), Override: workflows.GonePhrase(node),
+			ID: "gone:" + node, Result: engine.Block, Reason: msg.M("guard.gone.lost", "node", node), Override: draft.GonePhrase(node),
 		})
 	}
 	d := openReview(t, "en", plan, 120, 36)
@@ -152,7 +153,7 @@ func TestGoneNodesShareOneReason(t *testing.T) {
 		}
 		d.press("enter")
 	}
-	for _, phrase := range []string{workflows.GonePhrase("master-4"), workflows.GonePhrase("master-5"), plan.Cluster} {
+	for _, phrase := range []string{draft.GonePhrase("master-4"), draft.GonePhrase("master-5"), plan.Cluster} {
 		d.shows(phrase)
 		d.write(phrase)
 		d.press("enter")

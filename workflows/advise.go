@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/workflows/fixcause"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/query"
 )
 
 // Attempt is an earlier run on the cluster.
@@ -148,4 +149,17 @@ func (a Attempt) sawTheSame(f etcdops.Facts, v etcdops.Verdict) bool {
 	}
 	before := a.Plan.Before
 	return len(listChanges(before, planning.Stored{Facts: f, Verdict: v})) == 0 && slices.Equal(causes(before.Verdict), causes(v))
+}
+
+// advisePackaged returns what to do where a blocked recommendation is for a node that has only the config of etcd's
+// package, beside a quorum; otherwise zero. The block would be about one missing setting.
+func advisePackaged(f etcdops.Facts, r etcdops.Recommendation, all []Assessed) msg.Msg {
+	a, offered := findAssessed(all, nodeops.ProcedureRebuild)
+	switch {
+	case !offered || r.Procedure == a.Procedure || !slices.Equal(a.Nodes, r.Nodes) || !query.Node(f, a.Nodes[0]).Unconfigured():
+		return msg.Msg{}
+	case a.Verdict == Blocked:
+		return a.Why
+	}
+	return msg.M("rebuild.advice.packaged", "node", a.Nodes[0])
 }

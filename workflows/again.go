@@ -7,10 +7,12 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
+	"github.com/novatui/novatui/workflows/rollback"
 	"github.com/novatui/novatui/workflows/verify"
 )
 
@@ -22,7 +24,7 @@ import (
 //
 // Right after a crash nothing of that is so, and the run goes on: no rule here judges
 // what the run itself has made.
-func checkAgain(pl *planner, s engine.State) engine.Again {
+func checkAgain(pl *draft.Planner, s engine.State) engine.Again {
 	later := resumeCheck{pl.In}
 	f, v := pl.Live.Latest()
 	j := journalled{s}
@@ -53,7 +55,7 @@ func checkAgain(pl *planner, s engine.State) engine.Again {
 		if len(held) == 0 {
 			return guard.Block(msg.M("guard.run-fits.block", "why", changed))
 		}
-		if pl.In.Request.Procedure == nodeops.ProcedureRejoin && membershipChange(pl.In, f, held[0]) != "" {
+		if pl.In.Request.Procedure == nodeops.ProcedureRejoin && rollback.MembershipChange(pl.In, f, held[0]) != "" {
 			h, err := f.Host(held[0])
 			if err != nil {
 				return guard.Block(msg.M("guard.run-fits.block", "why", changed)).WithFact("%v", err)

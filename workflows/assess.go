@@ -9,10 +9,13 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/loss"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
+	"github.com/novatui/novatui/workflows/restore"
 )
 
 // Assessed is one procedure, judged for the cluster as it is.
@@ -90,7 +93,7 @@ func Assess(f etcdops.Facts, v etcdops.Verdict) []Assessed {
 		case f.IsBlank() && p.name != nodeops.ProcedureRebuild:
 			list = append(list, Assessed{Procedure: p.name, Nodes: query.NodeNames(f), Verdict: Blocked, Why: v.Headline})
 		case foreign.Foreign() && p.name == nodeops.ProcedureRebuild && !f.IsBlank():
-		case foreign.Foreign() && !f.IsBlank() && !isManual(f):
+		case foreign.Foreign() && !f.IsBlank() && !query.IsManual(f):
 			list = append(list, Assessed{Procedure: p.name, Nodes: query.NodeNames(f), Verdict: Blocked, Why: foreign.Message()})
 		default:
 			if a, offered := assessProcedure(p, f, v); offered {
@@ -98,7 +101,7 @@ func Assess(f etcdops.Facts, v etcdops.Verdict) []Assessed {
 			}
 		}
 	}
-	source := FindRecommendedSnapshot(f, v)
+	source := loss.FindRecommendedSnapshot(f, v)
 	for i, a := range list {
 		var recovery etcdops.Recovery
 		if a.Procedure == v.Recommended.Procedure {
@@ -118,12 +121,12 @@ func (p procedure) isListed(f etcdops.Facts, v etcdops.Verdict) bool {
 func assessProcedure(p procedure, f etcdops.Facts, v etcdops.Verdict) (Assessed, bool) {
 	var gone []string
 	if p.gone && !v.Quorum.Holds {
-		gone = silentNodes(f)
+		gone = draft.SilentNodes(f)
 	}
 	nodes := query.Without(p.offered(f, v), gone)
 	request := planning.Request{Procedure: p.name, Nodes: nodes, Gone: gone}
 	switch {
-	case isManual(f):
+	case query.IsManual(f):
 		return assessManual(p, f, v, request), true
 	case len(nodes) == 0:
 		return Assessed{}, false
@@ -133,7 +136,7 @@ func assessProcedure(p procedure, f etcdops.Facts, v etcdops.Verdict) (Assessed,
 	if no, refused := notHere(p, f); refused {
 		return assessed(p.name, nodes, pl.Guards(no)), true
 	}
-	a := assessed(p.name, nodes, pl.Guards(slices.Concat(goneRules(pl.In), authRules(pl.In), listConsentRules(pl.In), p.guards(pl.In, nodes))...))
+	a := assessed(p.name, nodes, pl.Guards(slices.Concat(draft.GoneRules(pl.In), authRules(pl.In), listConsentRules(pl.In), p.guards(pl.In, nodes))...))
 	a.Gone = pl.In.Gone()
 	a.Stages, a.Lost = stagesOf(f, v, p, nodes, gone)
 	return a, true
@@ -157,13 +160,13 @@ func stagesOf(f etcdops.Facts, v etcdops.Verdict, p procedure, nodes, gone []str
 	}
 	pl := newPlanner(nil, base, r)
 	titles = []StageTitle{}
-	pl.outline = func(d *draft) {
+	pl.Outline = func(d *draft.Plan) {
 		if p.name != nodeops.ProcedureRestore {
-			lost = listLost(pl.In, stateLoss(pl.In))
+			lost = loss.ListLost(pl.In, loss.State(pl.In))
 		}
-		for _, s := range d.stages {
+		for _, s := range d.Stages {
 			if len(s.Steps) > 0 {
-				titles = append(titles, StageTitle{Title: s.Title, NoReturn: s.ID == d.noReturn, Costs: s.ID == d.noReturn && d.costs})
+				titles = append(titles, StageTitle{Title: s.Title, NoReturn: s.ID == d.NoReturnStage, Costs: s.ID == d.NoReturnStage && d.IsCostly})
 			}
 		}
 	}
@@ -188,4 +191,19 @@ func assessed(p nodeops.Procedure, nodes []string, guards []engine.Guard) Assess
 		}
 	}
 	return a
+}
+
+// AssessLoss returns what the plan for a request would state, by the facts alone. source is the snapshot of a restore
+// or a rebuild; zero if none is known. A recovery has to run before its loss is known.
+func AssessLoss(f etcdops.Facts, v etcdops.Verdict, r planning.Request, source nodeops.Snapshot, recovery etcdops.Recovery) dataloss.Statement {
+	r = restore.NarrowRebuild(f, v, r)
+	r.Tag = f.CollectedAt.UTC().Format(engine.TagLayout)
+	if recovery != "" {
+		return loss.StateUnknown(msg.M("loss.reason.not-run."+string(recovery)), msg.M("loss.settle.run", "procedure", string(r.Procedure), "flag", string(recovery)))
+	}
+	base := planning.Stored{Facts: f, Verdict: v}
+	if source.Path != "" {
+		base.Snapshots = []nodeops.Snapshot{source}
+	}
+	return loss.State(planning.NewInput(base, r))
 }

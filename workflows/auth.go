@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/loss"
 	"github.com/novatui/novatui/workflows/planning"
 )
 
@@ -46,10 +47,10 @@ func restoredAuth(in *planning.Input) (etcddb.Auth, bool) {
 	var source etcdops.Copy
 	switch {
 	case in.Request.Procedure == nodeops.ProcedureRestore && len(in.Snapshots) > 0:
-		source, _ = fromFile(in.Snapshots[0].Node, in.Snapshots[0].Path)(in.Facts)
+		source, _ = loss.FromFile(in.Snapshots[0].Node, in.Snapshots[0].Path)(in.Facts)
 	case in.Request.Procedure == nodeops.ProcedureSalvage:
 		n, _ := in.SalvageSource()
-		source, _ = ofNode(n.Node)(in.Facts)
+		source, _ = loss.OfNode(n.Node)(in.Facts)
 	}
 	return source.Auth, source.Auth.Enabled
 }
@@ -89,13 +90,4 @@ func checkStoredRoots(f etcdops.Facts, stored etcddb.Auth) guard.Result {
 		roots[i] = remote.OneLine(name)
 	}
 	return guard.BlockOverridable(msg.M("guard.etcd-auth.unverified", "why", msg.M("auth.stored", "users", roots), "how", msg.M("auth.how")))
-}
-
-// salvageCommand returns the command that makes a snapshot of the copy of a stopped member's data.
-func (sb restoreSteps) salvageCommand(node string) (remote.Command, error) {
-	h := sb.Host(node)
-	if own, _ := sb.In.Facts.Copies.Of(node); own.Auth.Enabled || sb.In.Facts.Auth.Enabled {
-		return h.SalvageDatabase(sb.In.Request.Tag, sb.In.SnapshotPath(node), copyLimit)
-	}
-	return h.SalvageSnapshot(sb.In.Request.Tag, sb.In.SnapshotPath(node), copyLimit)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/internal/sideeffect"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
@@ -62,7 +63,7 @@ func listConsentRules(in *planning.Input) []guard.Rule {
 	}
 	var rules []guard.Rule
 	for _, id := range ids {
-		reason := sentences(texts[id]...)
+		reason := draft.JoinSentences(texts[id]...)
 		rules = append(rules, guard.Rule{ID: id, Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result { return guard.BlockOverridable(reason) }})
 	}
 	return rules

@@ -12,14 +12,16 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/test/testkit/remotetest"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/maintain"
 	"github.com/novatui/novatui/workflows/planning"
 )
 
 // ledSite is a cluster whose leader changes when a member is told to hand over. Commands of one
 // step come one after the other, so nothing here is shared.
 type ledSite struct {
-	Site
+	draft.Site
 	facts   *etcdops.Facts
 	refuses string // the id of the member that cannot take over
 	ran     *[]string
@@ -79,7 +81,7 @@ func TestWhoeverLeadsHandsOver(t *testing.T) {
 			for _, i := range c.ill {
 				f.Nodes[i].Endpoint.Healthy = false
 			}
-			s := defragSteps{pl.Builder}.defragment("master-2", []string{"master-3", "master-1"})
+			s := maintain.DefragSteps{Builder: pl.Builder}.Defragment("master-2", []string{"master-3", "master-1"})
 			s.Guards, s.Verify = nil, func(context.Context, *engine.Exec) error { return nil }
 			s.Probe = func(context.Context, *engine.Exec) (engine.Probed, error) { return engine.NotDone, nil }
 			plan, err := engine.NewPlan("defrag", "nova-test", "lab", "", time.Now()).Title(msg.Raw("t")).Stage("s", msg.Raw("s"), s).Build()
@@ -107,7 +109,7 @@ func TestWhoeverLeadsHandsOver(t *testing.T) {
 func TestHeirs(t *testing.T) {
 	order := []string{"a", "b", "c", "d"}
 	for at, want := range [][]string{{"d", "c", "b"}, {"a", "d", "c"}, {"b", "a", "d"}, {"c", "b", "a"}} {
-		if got := heirs(order, at); !slices.Equal(got, want) {
+		if got := maintain.Heirs(order, at); !slices.Equal(got, want) {
 			t.Errorf("of %s: %v, want %v", order[at], got, want)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/maintain"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
 )
@@ -162,7 +163,7 @@ func TestHistoryThatStays(t *testing.T) {
 		if c.alarm {
 			quotaFull(&f, &v)
 		}
-		if got := keepFrom(newPlanner(nil, planning.Stored{Facts: f, Verdict: v}, planning.Request{}).In); got != c.want {
+		if got := maintain.KeepFrom(newPlanner(nil, planning.Stored{Facts: f, Verdict: v}, planning.Request{}).In); got != c.want {
 			t.Errorf("%s: kept from revision %d on, want %d", name, got, c.want)
 		}
 	}
@@ -178,7 +179,7 @@ func TestRoomMadeIsTold(t *testing.T) {
 	for i := range after.Nodes {
 		after.Nodes[i].Endpoint.DBSize, after.Nodes[i].Endpoint.DBSizeInUse = 120<<20, 119<<20
 	}
-	proofs := defragSteps{pl.Builder}.roomMade(nil, after)
+	proofs := maintain.DefragSteps{Builder: pl.Builder}.RoomMade(nil, after)
 	said := msg.New("en").S(proofs[1].Detail)
 	if want := "etcd1 2.1 GB → 126 MB, etcd2 2.1 GB → 126 MB, etcd3 2.1 GB → 126 MB"; said != want {
 		t.Errorf("%q, want %q", said, want)
@@ -214,7 +215,7 @@ func TestOnlyASmallerFileWasDefragmented(t *testing.T) {
 		"defragmented":             {1 << 30, 1 << 30, true},
 	} {
 		now := nodeops.EndpointFacts{Answers: true, DBSize: c.size, DBSizeInUse: c.used}
-		if got := rewritten(now, 2<<30); got != c.want {
+		if got := maintain.Rewritten(now, 2<<30); got != c.want {
 			t.Errorf("%s: %t", name, got)
 		}
 	}

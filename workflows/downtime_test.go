@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
 )
@@ -30,7 +31,7 @@ func TestDowntimeFollowsTheQuorum(t *testing.T) {
 		{etcdops.Verdict{State: etcdops.ClusterUnknown}, "restart", ""},
 	} {
 		stages := []engine.Stage{{Steps: []engine.Step{{ID: c.kind + "/master-1"}}}, {Steps: []engine.Step{{ID: c.kind + "/master-3"}}}}
-		if got := describeDowntime(stages, c.verdict).ID; got != c.want {
+		if got := draft.DescribeDowntime(stages, c.verdict).ID; got != c.want {
 			t.Errorf("%s when %s: got %q, want %q", c.kind, c.verdict.State, got, c.want)
 		}
 	}

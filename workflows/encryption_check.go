@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/encryption"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
 )
@@ -19,7 +20,7 @@ type encryptionChecker interface {
 }
 
 // checkEncryption returns whether the API servers can read the data that a restore or a salvage bootstraps from.
-func checkEncryption(ctx context.Context, site Site, in *planning.Input) encryption.Check {
+func checkEncryption(ctx context.Context, site draft.Site, in *planning.Input) encryption.Check {
 	checker, ok := site.(encryptionChecker)
 	if !ok || in.Operated() { // OpenShift has three API servers, and a node has the keys of only one
 		return encryption.Check{}

@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/restore"
 )
 
 func TestOnlyCorruptDataBlamesTheSource(t *testing.T) {
@@ -27,11 +28,11 @@ func TestOnlyCorruptDataBlamesTheSource(t *testing.T) {
 		"etcdutl ended with status 137":                                                             false,
 	} {
 		err := fmt.Errorf("restoring: %w", &remote.ExitError{Result: remote.Result{Exit: 1, Stderr: []byte(stderr)}})
-		if got := blamesSource(err); got != want {
+		if got := restore.BlamesSource(err); got != want {
 			t.Errorf("%s: blamed: %t", stderr, got)
 		}
 	}
-	if blamesSource(context.DeadlineExceeded) {
+	if restore.BlamesSource(context.DeadlineExceeded) {
 		t.Error("a timeout is blamed on the source")
 	}
 }

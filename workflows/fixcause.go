@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/sideeffect"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/fixcause"
 	"github.com/novatui/novatui/workflows/planning"
@@ -16,25 +17,18 @@ import (
 
 // fixCause performs the actions of the causes on some nodes: it corrects, copies or moves files of the control plane, copies
 // images, and starts or restarts what reads them. It never touches etcd's data.
-func fixCause(pl *planner, r planning.Request) (engine.Plan, error) {
+func fixCause(pl *draft.Planner, r planning.Request) (engine.Plan, error) {
 	if unfixable := query.Without(r.Nodes, fixcause.FilterFixable(pl.In.Verdict, r.Nodes)); len(unfixable) > 0 || len(r.Nodes) == 0 {
-		return engine.Plan{}, badRequest(msg.M("fix.request.nothing", "nodes", unfixable))
+		return engine.Plan{}, draft.BadRequest(msg.M("fix.request.nothing", "nodes", unfixable))
 	}
-	p := newPlan(pl, r, msg.M("fix-cause.title", "nodes", r.Nodes))
+	p := draft.New(pl, r, msg.M("fix-cause.title", "nodes", r.Nodes))
 	p.Estimate(len(r.Nodes))
 	p.Kept(msg.M("fix.kept", "dir", fixcause.KeepDir(pl.In, r.Nodes[0], r.Tag)))
 	masks := slices.ContainsFunc(listSideEffects(pl.In), func(e sideeffect.Effect) bool { return e.Kind == sideeffect.MaskedUnit })
 	p.WayBack(msg.M("fix.way-back", "held", fixcause.KeepsEtcdDown(pl.In.Verdict, r.Nodes), "masks", masks))
 	p.Guards(fixcause.ListGuards(pl.In, r.Nodes)...)
-	p.stages = fixcause.Steps{Builder: pl.Builder}.BuildStages()
-	return p.finish()
-}
-
-func rollbackFix(pl *planner, r planning.Request) (engine.Plan, error) {
-	p := newRollback(pl, r)
-	p.Guards(fixcause.ListRollbackGuards(pl.In)...)
-	p.stages = fixcause.Steps{Builder: pl.Builder}.BuildRollback()
-	return p.finish()
+	p.Stages = fixcause.Steps{Builder: pl.Builder}.BuildStages()
+	return p.Finish()
 }
 
 func estimateFix(nodes int) time.Duration { return time.Duration(nodes) * 30 * time.Second }

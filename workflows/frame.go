@@ -5,7 +5,9 @@ import (
 
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/sideeffect"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/loss"
 	"github.com/novatui/novatui/workflows/planning"
 )
 
@@ -16,19 +18,19 @@ type frame struct {
 }
 
 // newPlanner returns the planner of a request. site may be nil for a plan that is never run.
-func newPlanner(site Site, s planning.Stored, r planning.Request) *planner {
-	return NewPlanner(frame{}, site, s, r)
+func newPlanner(site draft.Site, s planning.Stored, r planning.Request) *draft.Planner {
+	return draft.NewPlanner(frame{}, site, s, r)
 }
 
 // Begin implements draft.Frame.
-func (frame) Begin(pl *planner, d *draft) {
-	lost := stateLoss(pl.In)
-	d.Loss(lost).Lost(listLost(pl.In, lost)...)
+func (frame) Begin(pl *draft.Planner, d *draft.Plan) {
+	lost := loss.State(pl.In)
+	d.Loss(lost).Lost(loss.ListLost(pl.In, lost)...)
 	if pl.In.Undone != nil { // A rollback has guards of its own on every step, and asks for no phrase again.
 		return
 	}
 	d.Again(func(s engine.State) engine.Again { return checkAgain(pl, s) })
-	d.Guards(goneRules(pl.In)...)
+	d.Guards(draft.GoneRules(pl.In)...)
 	d.Guards(authRules(pl.In)...)
 	d.Guards(listConsentRules(pl.In)...)
 }

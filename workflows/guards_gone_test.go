@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
@@ -53,7 +54,7 @@ func TestEachMachineHasItsPhrase(t *testing.T) {
 	silence(&f, &v, 2)
 	pl := newPlanner(nil, planning.Stored{Facts: f, Verdict: v}, planning.Request{})
 	pl.In.Request.Gone = []string{"master-2", "master-3"}
-	for i, g := range pl.Guards(goneRules(pl.In)...) {
+	for i, g := range pl.Guards(draft.GoneRules(pl.In)...) {
 		if found, host := g.Check(), pl.In.Request.Gone[i]; found.ID != "gone:"+host || found.Override != host+" is gone" {
 			t.Errorf("%s: guard %q wants %q", host, found.ID, found.Override)
 		}
@@ -67,7 +68,7 @@ func TestGoneIsForProceduresThatCanDoWithout(t *testing.T) {
 		{Procedure: nodeops.ProcedureRestart, Nodes: []string{"master-2"}, Gone: []string{"master-3"}},
 		{Procedure: nodeops.ProcedureSalvage, Gone: []string{"master-9"}},
 	} {
-		if _, err := Build(t.Context(), noSite{}, f, v, r); !errors.Is(err, ErrRequest) {
+		if _, err := Build(t.Context(), noSite{}, f, v, r); !errors.Is(err, draft.ErrRequest) {
 			t.Errorf("%+v: %v", r, err)
 		}
 	}
@@ -89,7 +90,7 @@ func TestMemberOnNoneOfTheNodes(t *testing.T) {
 	twin := *stranger
 	twin.ID = "a9"
 	f.Members = append(f.Members, twin)
-	if _, err := Build(t.Context(), noSite{}, f, v, planning.Request{Procedure: nodeops.ProcedureRemove, Nodes: []string{"etcd4"}}); !errors.Is(err, ErrRequest) {
+	if _, err := Build(t.Context(), noSite{}, f, v, planning.Request{Procedure: nodeops.ProcedureRemove, Nodes: []string{"etcd4"}}); !errors.Is(err, draft.ErrRequest) {
 		t.Errorf("two of one name: %v", err)
 	}
 	if m, listed := query.FindMember(f, "a9"); !listed || m.ID != "a9" {
@@ -122,7 +123,7 @@ func TestGivenUpMachineIsBack(t *testing.T) {
 		now.Nodes = slices.Clone(f.Nodes)
 		now.Nodes[0].Service.Held = name != "the new cluster serves"
 		c.change(&now)
-		if r := stayedAway(pl.In).Evaluate(now, v); r.Status != c.want {
+		if r := draft.StayedAway(pl.In).Evaluate(now, v); r.Status != c.want {
 			t.Errorf("%s: %s, want %s", name, r.Status, c.want)
 		}
 	}

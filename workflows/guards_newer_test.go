@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/loss"
 	"github.com/novatui/novatui/workflows/planning"
 )
 
@@ -63,7 +64,7 @@ func TestNothingNewerGoesUnsaid(t *testing.T) {
 			if lost != c.lost {
 				t.Errorf("what is lost: %v", p.Lost)
 			}
-			if lost == "lost.newer" && (len(p.Lost[0].Args["objects"].([]string)) != named+1 || len(p.Lost[0].Args["all"].([]string)) != len(some.Objects)+1) {
+			if lost == "lost.newer" && (len(p.Lost[0].Args["objects"].([]string)) != loss.Named+1 || len(p.Lost[0].Args["all"].([]string)) != len(some.Objects)+1) {
 				t.Errorf("the objects: %v", p.Lost[0].Args)
 			}
 		})
@@ -118,12 +119,12 @@ func TestSuggestedRestoreKeepsTheOptions(t *testing.T) {
 	f, v := factsOf(3)
 	newer := etcdops.Copy{Copy: etcddb.Copy{Node: "master-2", Path: "/newest.db"}}
 	for want, r := range map[string]planning.Request{
-		"master-2:/newest.db":                 {Rescue: &Rescue{}, Replay: planning.Replay{BaseRevision: 5}},
+		"master-2:/newest.db":                 {Rescue: &planning.Rescue{}, Replay: planning.Replay{BaseRevision: 5}},
 		"master-2:/newest.db --gone master-3": {Replay: planning.Replay{BaseRevision: 5}, Gone: []string{"master-3"}},
-		"":                                    {Replay: planning.Replay{BaseRevision: 5, Discarded: &Discarded{Revision: 9}}},
+		"":                                    {Replay: planning.Replay{BaseRevision: 5, Discarded: &planning.Discarded{Revision: 9}}},
 	} {
 		r.Procedure = nodeops.ProcedureRestore
-		if got := formatRestoreArguments(planning.NewInput(planning.Stored{Facts: f, Verdict: v}, r), newer); got != want {
+		if got := loss.FormatRestoreArguments(planning.NewInput(planning.Stored{Facts: f, Verdict: v}, r), newer); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -144,30 +145,30 @@ func TestFateOf(t *testing.T) {
 		copies         []etcdops.Copy
 		stays          etcddb.Copy // the zero value where that is not known
 		hasDB, answers bool
-		want           fate
+		want           loss.Fate
 	}{
-		"no data":                    {nil, stays, false, false, nothingGoes},
-		"an unread database":         {nil, stays, true, false, goesUnread},
-		"an unread member":           {nil, stays, false, true, goesUnread},
-		"what stays is unknown":      {same, etcddb.Copy{}, true, false, goesUnread},
-		"they are what stays":        {same, same[0].Copy, true, false, nothingGoes},
-		"a file beside them stays":   {same, sameNode, true, false, goesCovered},
-		"the same":                   {same, stays, true, false, goesCovered},
-		"newer objects":              {own(relation{Line: etcddb.Newer, First: some}, ""), stays, true, false, goesAlone},
-		"newer heartbeats only":      {own(relation{Line: etcddb.Newer}, ""), stays, true, false, goesCovered},
-		"older, with own objects":    {own(relation{Line: etcddb.Older, First: some}, ""), stays, true, false, goesCovered},
-		"another Kubernetes":         {own(relation{Line: etcddb.Foreign}, "another"), stays, true, false, goesForeign},
-		"an empty foreign database":  {own(relation{Line: etcddb.Foreign}, ""), stays, true, false, goesCovered},
-		"not compared":               {own(relation{Line: etcddb.Unknown}, ""), stays, true, false, goesUnread},
-		"older, with absent objects": {own(relation{Line: etcddb.Older, Absent: some}, ""), stays, true, false, goesPerhaps},
-		"newer, with absent objects": {own(relation{Line: etcddb.Newer, Absent: some}, ""), stays, true, false, goesCovered},
+		"no data":                    {nil, stays, false, false, loss.NothingGoes},
+		"an unread database":         {nil, stays, true, false, loss.GoesUnread},
+		"an unread member":           {nil, stays, false, true, loss.GoesUnread},
+		"what stays is unknown":      {same, etcddb.Copy{}, true, false, loss.GoesUnread},
+		"they are what stays":        {same, same[0].Copy, true, false, loss.NothingGoes},
+		"a file beside them stays":   {same, sameNode, true, false, loss.GoesCovered},
+		"the same":                   {same, stays, true, false, loss.GoesCovered},
+		"newer objects":              {own(relation{Line: etcddb.Newer, First: some}, ""), stays, true, false, loss.GoesAlone},
+		"newer heartbeats only":      {own(relation{Line: etcddb.Newer}, ""), stays, true, false, loss.GoesCovered},
+		"older, with own objects":    {own(relation{Line: etcddb.Older, First: some}, ""), stays, true, false, loss.GoesCovered},
+		"another Kubernetes":         {own(relation{Line: etcddb.Foreign}, "another"), stays, true, false, loss.GoesForeign},
+		"an empty foreign database":  {own(relation{Line: etcddb.Foreign}, ""), stays, true, false, loss.GoesCovered},
+		"not compared":               {own(relation{Line: etcddb.Unknown}, ""), stays, true, false, loss.GoesUnread},
+		"older, with absent objects": {own(relation{Line: etcddb.Older, Absent: some}, ""), stays, true, false, loss.GoesPerhaps},
+		"newer, with absent objects": {own(relation{Line: etcddb.Newer, Absent: some}, ""), stays, true, false, loss.GoesCovered},
 	} {
 		f, _ := factsOf(3)
 		f.Copies.List, f.Nodes[1].Data.HasDB, f.Nodes[1].Endpoint.Answers = c.copies, c.hasDB, c.answers
 		reference := func(etcdops.Facts) (etcdops.Copy, bool) {
 			return etcdops.Copy{Copy: c.stays, Reference: true}, c.stays.Node != ""
 		}
-		if got, _, _ := fateOf(newPlanner(nil, planning.Stored{Facts: f}, planning.Request{}).In, f, reference, "master-2"); got != c.want {
+		if got, _, _ := loss.FateOf(newPlanner(nil, planning.Stored{Facts: f}, planning.Request{}).In, f, reference, "master-2"); got != c.want {
 			t.Errorf("%s: fate %d, want %d", name, got, c.want)
 		}
 	}
@@ -180,11 +181,11 @@ func TestMemberOfAnotherClusterBoundsNoLoss(t *testing.T) {
 		{Copy: etcddb.Copy{Node: "master-2", Kind: etcddb.Member, Condition: etcddb.Whole}, To: etcddb.Relation{Line: etcddb.Newer, First: someKeys}},
 	}
 	in := newPlanner(nil, planning.Stored{Facts: f}, planning.Request{Procedure: nodeops.ProcedureRejoin, Nodes: []string{"master-2"}}).In
-	if got := stateRejoinLoss(in).Kind; got == dataloss.Unknown {
+	if got := loss.StateRejoinLoss(in).Kind; got == dataloss.Unknown {
 		t.Fatalf("beside its own cluster, the loss is %s", got)
 	}
 	in.Verdict.Members = []etcdops.MemberVerdict{{Node: "master-1", State: nodeops.StateWrongCluster}}
-	if got := stateRejoinLoss(in).Kind; got != dataloss.Unknown {
+	if got := loss.StateRejoinLoss(in).Kind; got != dataloss.Unknown {
 		t.Errorf("beside another cluster, the loss is %s", got)
 	}
 }
@@ -224,7 +225,7 @@ func TestEmptyMemberThatAcceptsWritesBoundsNoLoss(t *testing.T) {
 		}
 		in := newPlanner(nil, planning.Stored{Facts: f}, planning.Request{Procedure: nodeops.ProcedureRejoin, Nodes: []string{"master-2"}}).In
 		in.Verdict.Members = []etcdops.MemberVerdict{{Node: "master-2", State: nodeops.StateWrongCluster}}
-		if got := stateRejoinLoss(in).Kind; got != want {
+		if got := loss.StateRejoinLoss(in).Kind; got != want {
 			t.Errorf("serving %t: the loss is %s, want %s", serves, got, want)
 		}
 	}
@@ -238,7 +239,7 @@ func TestLostObjectsAreNamedByKind(t *testing.T) {
 		"/registry/ranges/serviceips":           "ranges/serviceips",
 		"/calico/ipam/block":                    "/calico/ipam/block",
 	} {
-		if got := objectNames(etcddb.Only{Objects: []string{key}}); len(got) != 1 || got[0] != want {
+		if got := loss.ObjectNames(etcddb.Only{Objects: []string{key}}); len(got) != 1 || got[0] != want {
 			t.Errorf("%s is called %q, want %q", key, got, want)
 		}
 	}

@@ -9,8 +9,11 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/guardtest"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/loss"
+	"github.com/novatui/novatui/workflows/member"
 	"github.com/novatui/novatui/workflows/planning"
 )
 
@@ -53,7 +56,8 @@ func TestEveryGuardHasRow(t *testing.T) {
 	covered := slices.Concat(guardtest.ListCovered(guardTable), guardtest.ListCovered(rebuildGuardTable))
 	// These have no state in which a rule passes, or return no rule. TestAgain, consent_test.go and guards_special_test.go test them.
 	// pinFacts only gives another rule its facts, and listRebuildDataGuards has a test of its own.
-	guardtest.CheckComplete(t, covered, "listConsentRules", "again", "refuseOnPlatform", "taken", "pinFacts", "listRebuildDataGuards")
+	dirs := []string{".", "draft", "install", "loss", "maintain", "member", "postrestore", "renew", "restore", "rollback"}
+	guardtest.CheckComplete(t, dirs, covered, "listConsentRules", "checkAgain", "RefuseOnPlatform", "CompareTaken", "pinFacts", "ListRebuildDataGuards", "RequireQuorumLost")
 }
 
 func newGuardState() *guardState {
@@ -87,7 +91,7 @@ func (c *guardState) stop(members ...int) {
 	}
 }
 
-func (c *guardState) planner() *planner {
+func (c *guardState) planner() *draft.Planner {
 	pl := newPlanner(nil, c.base, c.request)
 	pl.Live.Set(c.Facts, c.verdict)
 	return pl
@@ -144,9 +148,9 @@ func resumeSalvage(c *guardState) guard.Rule {
 
 var planRows = []guardRow{
 	{
-		Func: "reconciler", ID: "reconciler",
+		Func: "GuardReconciler", ID: "reconciler",
 		Setup: func(c *guardState) { besideAPI(&c.base.Facts) },
-		Rule:  func(c *guardState) guard.Rule { return reconciler(c.planner().In, []string{guardNode}) },
+		Rule:  func(c *guardState) guard.Rule { return draft.GuardReconciler(c.planner().In, []string{guardNode}) },
 		Cases: []guardCase{
 			refuses("second manifest of etcd", "reconciler.rival", func(c *guardState) { c.node().Service.Rival = "/etc/kubernetes/manifests/copy.yaml" }),
 			refuses("of the API server", "reconciler.rival", func(c *guardState) { c.addRival(nodeops.APIServerName) }),
@@ -162,9 +166,9 @@ var planRows = []guardRow{
 		},
 	},
 	{
-		Func: "wayWorks", ID: "vendor-way",
+		Func: "WayWorks", ID: "vendor-way",
 		Setup: useScript,
-		Rule:  func(c *guardState) guard.Rule { return wayWorks(c.planner().In, []string{guardNode}) },
+		Rule:  func(c *guardState) guard.Rule { return member.WayWorks(c.planner().In, []string{guardNode}) },
 		Cases: []guardCase{
 			refuses("no oc", "lacks", func(c *guardState) { c.node().OpenShift.HasOC = false }),
 			refuses("API server out of control", "vendor-way.api", func(c *guardState) { c.planned().API.Unsupervised = true }),
@@ -207,9 +211,9 @@ var planRows = []guardRow{
 		},
 	},
 	{
-		Func: "stayedAway", ID: "stayed-away",
+		Func: "StayedAway", ID: "stayed-away",
 		Setup: giveUp,
-		Rule:  func(c *guardState) guard.Rule { return stayedAway(c.planner().In) },
+		Rule:  func(c *guardState) guard.Rule { return draft.StayedAway(c.planner().In) },
 		Cases: []guardCase{
 			refuses("its etcd responds", "stayed-away.block", func(c *guardState) { c.node().Endpoint.Answers = true }),
 			refuses("back with its log", "stayed-away.block", func(c *guardState) { c.node().Reachable, c.node().WAL.HasWAL = true, true }),
@@ -280,9 +284,11 @@ func loseData(c *guardState) {
 
 var newerRows = []guardRow{
 	{
-		Func: "newerDataExists", ID: "newer-data-exists",
+		Func: "NewerDataExists", ID: "newer-data-exists",
 		Setup: compareData,
-		Rule:  func(c *guardState) guard.Rule { return newerDataExists(c.planner().In, served, []string{guardNode}) },
+		Rule: func(c *guardState) guard.Rule {
+			return loss.NewerDataExists(c.planner().In, loss.Served, []string{guardNode})
+		},
 		Cases: []guardCase{
 			asks("newer", "newer-data-exists.lost", func(c *guardState) { *c.relation() = etcddb.Relation{Line: etcddb.Newer, First: someKeys} }),
 			asks("parted at a known time", "newer-data-exists.lost-since", func(c *guardState) {
@@ -308,19 +314,19 @@ var newerRows = []guardRow{
 		},
 	},
 	{
-		Func: "guardLaterWrites", ID: "newer-data-exists",
+		Func: "GuardLaterWrites", ID: "newer-data-exists",
 		Setup: compareData,
 		Rule: func(c *guardState) guard.Rule {
-			return guardLaterWrites(c.planner().In, newerThanSnapshot(c.planner().In))
+			return loss.GuardLaterWrites(c.planner().In, loss.NewerThanSnapshot(c.planner().In))
 		},
 		Cases: []guardCase{
 			asks("writes were not kept", "newer-data-exists.discarded", func(c *guardState) { c.request.Unkept = msg.M("guard.newer-data-exists.discarded") }),
 		},
 	},
 	{
-		Func: "newerThanSnapshot", ID: "newer-data-exists",
+		Func: "NewerThanSnapshot", ID: "newer-data-exists",
 		Setup: compareData,
-		Rule:  func(c *guardState) guard.Rule { return newerThanSnapshot(c.planner().In) },
+		Rule:  func(c *guardState) guard.Rule { return loss.NewerThanSnapshot(c.planner().In) },
 		Cases: []guardCase{
 			asks("newer", "newer-data-exists.lost", func(c *guardState) { *c.relation() = etcddb.Relation{Line: etcddb.Newer, First: someKeys} }),
 			asks("the snapshot was not compared", "newer-data-exists.stopped", func(c *guardState) { c.Copies.List[0].Reference = false }),
@@ -335,9 +341,9 @@ var newerRows = []guardRow{
 		},
 	},
 	{
-		Func: "newerThanSnapshot", ID: "newer-data-exists",
+		Func: "NewerThanSnapshot", ID: "newer-data-exists",
 		Setup: func(c *guardState) { c.base.Snapshots = []nodeops.Snapshot{{Revision: 1000}} },
-		Rule:  func(c *guardState) guard.Rule { return newerThanSnapshot(c.planner().In) },
+		Rule:  func(c *guardState) guard.Rule { return loss.NewerThanSnapshot(c.planner().In) },
 		Cases: []guardCase{
 			asks("no snapshot chosen", "newer-data-exists.any", func(c *guardState) { c.base.Snapshots = nil }),
 			asks("a member is ahead", "newer-data-exists.live", func(c *guardState) { c.node().Endpoint.Revision++ }),

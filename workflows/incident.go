@@ -10,7 +10,9 @@ import (
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/loss"
 )
 
 // Incident is what colleagues want to know while somebody repairs a cluster.
@@ -38,22 +40,22 @@ type Incident struct {
 func (i Incident) Chat() []msg.Msg {
 	what := i.Verdict.Headline
 	if !i.Verdict.Second.Zero() {
-		what = sentences(what, i.Verdict.Second)
+		what = draft.JoinSentences(what, i.Verdict.Second)
 	}
 	if outage := i.Verdict.StarVault.Outage; !outage.Zero() {
-		what = sentences(what, outage)
+		what = draft.JoinSentences(what, outage)
 	}
 	if u := i.Verdict.Uninspected; u.Question != "" {
-		what = sentences(what, u.Note)
+		what = draft.JoinSentences(what, u.Note)
 	}
 	since := msg.Msg{}
 	if t := i.Verdict.NoWritesSince; !t.IsZero() {
-		since = msg.M("incident.no-writes", "time", timeOfDay(t, i.Facts.CollectedAt))
+		since = msg.M("incident.no-writes", "time", loss.TimeOfDay(t, i.Facts.CollectedAt))
 	} else if t := Since(i.Facts, i.Verdict); !t.IsZero() {
-		since = msg.M("incident.since", "time", timeOfDay(t, i.Facts.CollectedAt))
+		since = msg.M("incident.since", "time", loss.TimeOfDay(t, i.Facts.CollectedAt))
 	}
 	return []msg.Msg{
-		engine.Rewritten(msg.M("incident.what", "cluster", i.Facts.Config.Cluster, "what", sentences(what, Impact(i.Facts, i.Verdict), since)), forChat),
+		engine.Rewritten(msg.M("incident.what", "cluster", i.Facts.Config.Cluster, "what", draft.JoinSentences(what, Impact(i.Facts, i.Verdict), since)), forChat),
 		engine.Rewritten(i.doing(), forChat),
 	}
 }
@@ -81,7 +83,7 @@ func (i Incident) doing() msg.Msg {
 	case !i.Stopped.Zero():
 		return msg.M("incident.stopped", "what", i.Stopped)
 	case !i.Repaired.Zero() && i.Verdict.State == etcdops.ClusterHealthy:
-		return i.addLoss(msg.M("incident.repaired", "what", i.Repaired.Done(), "time", timeOfDay(i.At, i.Facts.CollectedAt)))
+		return i.addLoss(msg.M("incident.repaired", "what", i.Repaired.Done(), "time", loss.TimeOfDay(i.At, i.Facts.CollectedAt)))
 	case r.Why.Zero():
 		return msg.M("incident.looking")
 	case r.Procedure == nodeops.ProcedureNone: // nothing to do, or nothing that would be safe
@@ -97,7 +99,7 @@ func (i Incident) addLoss(line msg.Msg) msg.Msg {
 	if i.Loss.Kind == "" {
 		return line
 	}
-	return sentences(line, i.Loss.DescribeWithBound())
+	return draft.JoinSentences(line, i.Loss.DescribeWithBound())
 }
 
 // Impact is what the users of Kubernetes notice, rendered from the claims of the verdict.
@@ -113,7 +115,7 @@ func Impact(f etcdops.Facts, v etcdops.Verdict) msg.Msg {
 		if q.Healthy < q.Needed { // Members that were not seen make up the quorum, so the margin is unknown.
 			return describeClaims(v.Kubernetes)
 		}
-		return sentences(describeClaims(v.Kubernetes), msg.M("incident.impact.spare", "n", q.Healthy-q.Needed+1))
+		return draft.JoinSentences(describeClaims(v.Kubernetes), msg.M("incident.impact.spare", "n", q.Healthy-q.Needed+1))
 	case etcdops.ClusterQuorumLost:
 		return msg.M("incident.impact.stopped")
 	case etcdops.ClusterSplit:
@@ -169,35 +171,10 @@ func Since(f etcdops.Facts, v etcdops.Verdict) time.Time {
 	return first
 }
 
-// sentences puts sentences one after the other.
-func sentences(list ...msg.Msg) msg.Msg {
-	var all msg.Msg
-	for _, m := range list {
-		switch {
-		case m.Zero():
-		case all.Zero():
-			all = m
-		default:
-			all = msg.M("incident.sentences", "first", all, "then", m)
-		}
-	}
-	return all
-}
-
 // long is a duration of whole seconds or, from two minutes on, of whole minutes.
 func long(d time.Duration) msg.Msg {
 	if d < 2*time.Minute {
 		return msg.M("ui.unit.s", "v", int((d+time.Second-1)/time.Second))
 	}
 	return msg.M("ui.unit.min", "v", int((d+time.Minute-1)/time.Minute))
-}
-
-// timeOfDay is a time of day with its zone, and the date where it is another one
-// than now.
-func timeOfDay(t, now time.Time) string {
-	t = t.In(now.Location())
-	if t.Format(time.DateOnly) != now.Format(time.DateOnly) {
-		return t.Format("2006-01-02 15:04 MST")
-	}
-	return t.Format("15:04 MST")
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/loss"
 )
 
 // brokenMember is a cluster of three whose third member failed 12 minutes ago.
@@ -137,7 +138,7 @@ func TestChatMakesNoLinkOfANode(t *testing.T) {
 
 func TestIncidentBoundsALossThatWasNotSeen(t *testing.T) {
 	for want, after := range map[string]time.Time{"revision 386.": {}, "2026-11-03 14:00:00 UTC (the last Kubernetes heartbeat).": time.Date(2026, 11, 3, 14, 0, 0, 0, time.UTC)} {
-		i := Incident{Doing: msg.Raw("Salvage"), Loss: stateAtMost(386, after, msg.Msg{})}
+		i := Incident{Doing: msg.Raw("Salvage"), Loss: loss.StateAtMost(386, after, msg.Msg{})}
 		i.Loss.Seen = dataloss.Seen{None: true}
 		if got := msg.New("en").S(i.doing()); !strings.HasSuffix(got, "none seen; at most, the writes after "+want) {
 			t.Errorf("got %q, want the bound %q", got, want)

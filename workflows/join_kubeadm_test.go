@@ -4,7 +4,9 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/member"
 	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/rollback"
 )
 
 // resetNode leaves the second node as `kubeadm reset` does, and plans its join.
@@ -23,16 +25,16 @@ func logKubeletIn(c *guardState) {
 
 var kubeadmJoinRows = []guardRow{
 	{
-		Func: "requireNoControlPlane", ID: "no-etcd", Setup: resetNode,
-		Rule: func(c *guardState) guard.Rule { return requireNoControlPlane(c.planner().In, guardNode) },
+		Func: "RequireNoControlPlane", ID: "no-etcd", Setup: resetNode,
+		Rule: func(c *guardState) guard.Rule { return member.RequireNoControlPlane(c.planner().In, guardNode) },
 		Cases: []guardCase{
 			refuses("etcd runs", "no-etcd.runs", func(c *guardState) { c.node().Running = []nodeops.ProcessFacts{{PID: 7}} }),
 			refuses("it has a manifest", "no-etcd.manifest", func(c *guardState) { c.planned().Platform = nodeops.PlatformKubeadm }),
 		},
 	},
 	{
-		Func: "requireNoWorker", ID: "no-worker", Setup: resetNode,
-		Rule: func(c *guardState) guard.Rule { return requireNoWorker(c.planner().In, guardNode) },
+		Func: "RequireNoWorker", ID: "no-worker", Setup: resetNode,
+		Rule: func(c *guardState) guard.Rule { return member.RequireNoWorker(c.planner().In, guardNode) },
 		Cases: []guardCase{
 			asks("a worker", "no-worker.block", logKubeletIn),
 			asks("a worker whose kubelet is down", "no-worker.block", func(c *guardState) { logKubeletIn(c); c.plane().Kubelet.Active = "failed" }),
@@ -41,8 +43,8 @@ var kubeadmJoinRows = []guardRow{
 		},
 	},
 	{
-		Func: "requireKubeadmPrograms", ID: "join-programs", Setup: resetNode,
-		Rule: func(c *guardState) guard.Rule { return requireKubeadmPrograms(c.planner().In, guardNode) },
+		Func: "RequireKubeadmPrograms", ID: "join-programs", Setup: resetNode,
+		Rule: func(c *guardState) guard.Rule { return member.RequireKubeadmPrograms(c.planner().In, guardNode) },
 		Cases: []guardCase{
 			refuses("no kubeadm", "join-programs.block", func(c *guardState) { c.planned().Host.Kubeadm = "" }),
 			refuses("no kubelet", "join-programs.block", func(c *guardState) { c.plane().Kubelet = controlplane.Unit{} }),
@@ -50,9 +52,11 @@ var kubeadmJoinRows = []guardRow{
 		},
 	},
 	{
-		Func: "requireMemberUntouched", ID: "rollback-serving",
-		Setup: func(c *guardState) { resetNode(c); c.begin(stepJoinFiles) },
-		Rule:  func(c *guardState) guard.Rule { return requireMemberUntouched(c.rollback().In.Undone, guardNode) },
+		Func: "RequireMemberUntouched", ID: "rollback-serving",
+		Setup: func(c *guardState) { resetNode(c); c.begin(member.StepJoinFiles) },
+		Rule: func(c *guardState) guard.Rule {
+			return rollback.RequireMemberUntouched(c.rollback().In.Undone, guardNode)
+		},
 		Cases: []guardCase{
 			refuses("started", "kubejoin.rollback.started", func(c *guardState) { c.begin(planning.StepStart) }),
 			refuses("its data is renamed", "kubejoin.rollback.started", func(c *guardState) { c.begin(planning.StepAside) }),

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/loss"
 	"github.com/novatui/novatui/workflows/planning"
 )
 
@@ -17,11 +18,11 @@ func TestRebuildAsksAboutLostWritesAndNewKeys(t *testing.T) {
 		want    []string
 	}{
 		"neither":     {},
-		"lost writes": {planning.Request{Unkept: msg.M("guard.newer-data-exists.discarded")}, []string{newerDataID}},
-		"a new key":   {planning.Request{Caveats: Caveats{NewKeys: []string{"aescbc:second"}}}, []string{"newer-keys"}},
+		"lost writes": {planning.Request{Unkept: msg.M("guard.newer-data-exists.discarded")}, []string{loss.NewerDataID}},
+		"a new key":   {planning.Request{Caveats: planning.Caveats{NewKeys: []string{"aescbc:second"}}}, []string{"newer-keys"}},
 	} {
 		var asked []string
-		for _, rule := range listRebuildDataGuards(planning.NewInput(planning.Stored{Facts: f, Verdict: v}, c.request)) {
+		for _, rule := range loss.ListRebuildDataGuards(planning.NewInput(planning.Stored{Facts: f, Verdict: v}, c.request)) {
 			if rule.Evaluate(f, v).Overridable {
 				asked = append(asked, rule.ID)
 			}
@@ -37,8 +38,8 @@ func TestPhraseOfARecoveredPlanDiscardsNothing(t *testing.T) {
 	f, v := factsOf(3)
 	in := planning.NewInput(planning.Stored{Facts: f, Verdict: v}, planning.Request{Unasked: true, Unkept: msg.M("guard.newer-data-exists.discarded")})
 	for _, byFacts := range []guard.Result{guard.Pass(msg.Msg{}), guard.BlockOverridable(msg.Msg{})} {
-		said := guardLaterWrites(in, guard.Rule{Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result { return byFacts }}).Evaluate(f, v)
-		if !said.Overridable || said.Phrase == "" || DiscardsLaterWrites(map[string]string{newerDataID: said.Phrase}, f.Config.Cluster) {
+		said := loss.GuardLaterWrites(in, guard.Rule{Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result { return byFacts }}).Evaluate(f, v)
+		if !said.Overridable || said.Phrase == "" || loss.DiscardsLaterWrites(map[string]string{loss.NewerDataID: said.Phrase}, f.Config.Cluster) {
 			t.Errorf("got %+v, want a block with a phrase of its own", said)
 		}
 	}

@@ -13,7 +13,9 @@ import (
 	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/loss"
 	"github.com/novatui/novatui/workflows/planning"
 )
 
@@ -68,12 +70,12 @@ func replayedCluster() (planning.Stored, planning.Request) {
 		f.Copies.List = append(f.Copies.List, etcdops.Copy{Copy: etcddb.Copy{Node: n.Node, Kind: etcddb.Data, Path: "/db", Condition: etcddb.Damaged}})
 	}
 	return planning.Stored{Facts: f, Verdict: v, Snapshots: []nodeops.Snapshot{{Node: etcdops.LocalNode, Path: "/r.db", Revision: 413}}},
-		planning.Request{Procedure: nodeops.ProcedureRestore, Replay: planning.Replay{BaseRevision: 385, End: end, CompleteAt: f.CollectedAt}, Caveats: Caveats{Checked: true}}
+		planning.Request{Procedure: nodeops.ProcedureRestore, Replay: planning.Replay{BaseRevision: 385, End: end, CompleteAt: f.CollectedAt}, Caveats: planning.Caveats{Checked: true}}
 }
 
 func TestLossOfARestore(t *testing.T) {
 	until := func(r *planning.Request) {
-		r.Replay.CompleteAt, r.Replay.Discarded = time.Time{}, &Discarded{Revision: 420}
+		r.Replay.CompleteAt, r.Replay.Discarded = time.Time{}, &planning.Discarded{Revision: 420}
 	}
 	readable := func(s *planning.Stored, r *planning.Request, applied uint64) {
 		r.Replay = planning.Replay{}
@@ -97,22 +99,22 @@ func TestLossOfARestore(t *testing.T) {
 		"complete":             {func(*planning.Stored, *planning.Request) {}, none, "Snapshot revision 385 + 28 from the WAL = 413: nothing lost."},
 		"one corrupt WAL":      {func(s *planning.Stored, _ *planning.Request) { s.Facts.Nodes[0].Log = nodeops.LogFacts{} }, none, "nothing lost"},
 		"no majority":          {func(_ *planning.Stored, r *planning.Request) { r.Replay.CompleteAt = time.Time{} }, atMost, "385 + 28 from the WAL = 413: later writes may be lost"},
-		"an earlier version's": {func(_ *planning.Stored, r *planning.Request) { r.Caveats = Caveats{} }, atMost, "do not show"},
+		"an earlier version's": {func(_ *planning.Stored, r *planning.Request) { r.Caveats = planning.Caveats{} }, atMost, "do not show"},
 		"a doubt":              {func(_ *planning.Stored, r *planning.Request) { r.Caveats.Doubt = msg.Raw("A later term.") }, atMost, "A later term."},
 		"a quorum serves":      {func(s *planning.Stored, _ *planning.Request) { s.Verdict.Quorum.Holds = true }, atMost, "accepts writes"},
 		"a log has grown":      {func(s *planning.Stored, _ *planning.Request) { s.Facts.Nodes[1].Log.Index++ }, atMost, "beyond the replayed WALs"},
 		"another cluster":      {func(s *planning.Stored, _ *planning.Request) { s.Facts.Nodes[1].Log.ClusterID = "c2" }, atMost, "could not be compared"},
 		"until":                {func(_ *planning.Stored, r *planning.Request) { until(r) }, known, "(7, up to revision 420)"},
 		"until, in doubt":      {func(_ *planning.Stored, r *planning.Request) { until(r); r.Caveats.Doubt = msg.Raw("A gap.") }, atMost, "at least 7"},
-		"inexact rescue":       {func(_ *planning.Stored, r *planning.Request) { r.Rescue = &Rescue{Complete: true, Lost: 1} }, unknown, "1 lost"},
+		"inexact rescue":       {func(_ *planning.Stored, r *planning.Request) { r.Rescue = &planning.Rescue{Complete: true, Lost: 1} }, unknown, "1 lost"},
 		"unverified values": {
 			func(_ *planning.Stored, r *planning.Request) {
-				r.Rescue = &Rescue{Complete: true, Unverified: 2, FirstUnverified: 300}
+				r.Rescue = &planning.Rescue{Complete: true, Unverified: 2, FirstUnverified: 300}
 			},
 			dataloss.Bounds{Kind: dataloss.AtMost, AfterRevision: 299, UntilRevision: 413, Objects: 2}, "values of 2",
 		},
 		"another history": {func(_ *planning.Stored, r *planning.Request) {
-			r.Caveats = Caveats{Doubt: msg.Raw("A rival."), Unbounded: true}
+			r.Caveats = planning.Caveats{Doubt: msg.Raw("A rival."), Unbounded: true}
 		}, unknown, "A rival."},
 		"plain, unreadable": {func(_ *planning.Stored, r *planning.Request) { r.Replay = planning.Replay{} }, unknown, "All writes after"},
 		"plain, unreadable, only the file is dated": {
@@ -147,8 +149,8 @@ func TestLossOfARestore(t *testing.T) {
 	} {
 		stored, request := replayedCluster()
 		c.change(&stored, &request)
-		got := stateLoss(planning.NewInput(stored, request))
-		said := msg.New("en").S(sentences(got.ListSentences()...))
+		got := loss.State(planning.NewInput(stored, request))
+		said := msg.New("en").S(draft.JoinSentences(got.ListSentences()...))
 		if got.Bounds != c.want || !strings.Contains(said, c.says) || got.Kind == dataloss.None && len(got.Details) > 0 {
 			t.Errorf("%s: got %+v, %q; want %+v, %q", name, got.Bounds, said, c.want, c.says)
 		}
@@ -170,8 +172,8 @@ func TestLossFollowsTheDescentOfTheSnapshot(t *testing.T) {
 			if deleted {
 				stored.Facts.Copies.List = stored.Facts.Copies.List[:1]
 			}
-			got := stateLoss(planning.NewInput(stored, planning.Request{Procedure: nodeops.ProcedureRestore}))
-			said := msg.New("en").S(sentences(got.ListSentences()...))
+			got := loss.State(planning.NewInput(stored, planning.Request{Procedure: nodeops.ProcedureRestore}))
+			said := msg.New("en").S(draft.JoinSentences(got.ListSentences()...))
 			unbounded := descent == etcddb.OfOther || descent == etcddb.Undecided
 			if got.Kind == dataloss.Unknown != unbounded || got.After.IsZero() != unbounded || !strings.Contains(said, says) {
 				t.Errorf("%q, databases deleted %t: the loss is %+v: %s", descent, deleted, got.Bounds, said)
@@ -183,7 +185,7 @@ func TestLossFollowsTheDescentOfTheSnapshot(t *testing.T) {
 func TestNoFsyncRulesOutALossOfNone(t *testing.T) {
 	stored, request := replayedCluster()
 	stored.Facts.Nodes[1].Service.Args = []string{"etcd", "--unsafe-no-fsync"}
-	if got := stateLoss(planning.NewInput(stored, request)); got.Kind != dataloss.AtMost || got.Reason.ID != "loss.reason.no-fsync" {
+	if got := loss.State(planning.NewInput(stored, request)); got.Kind != dataloss.AtMost || got.Reason.ID != "loss.reason.no-fsync" {
 		t.Errorf("got %+v for the reason %s", got.Bounds, got.Reason.ID)
 	}
 }
@@ -192,8 +194,8 @@ func TestObjectsGainedOverABackupAreNoLoss(t *testing.T) {
 	stored, request := replayedCluster()
 	made := &stored.Facts.Copies.List[0]
 	made.Reference, made.To.Line, made.Instead = false, etcddb.Newer, objects.Counts{Added: 5}
-	request.Rescue = &Rescue{Complete: true, Exact: 400}
-	got := stateLoss(planning.NewInput(stored, request))
+	request.Rescue = &planning.Rescue{Complete: true, Exact: 400}
+	got := loss.State(planning.NewInput(stored, request))
 	if got.Kind != dataloss.None || slices.ContainsFunc(got.Details, func(m msg.Msg) bool { return m.ID == "restore.lost.objects" }) {
 		t.Errorf("an exact rescue states %+v", got)
 	}
@@ -275,13 +277,13 @@ func TestRestoreBesideASalvageDoesNotUseTheSurvivorsDatabase(t *testing.T) {
 	}
 	for p, want := range map[nodeops.Procedure]string{nodeops.ProcedureSalvage: "/s.db", nodeops.ProcedureRestart: "/db"} {
 		v.Recommended = etcdops.Recommendation{Procedure: p, Nodes: []string{"master-1"}}
-		if got := FindRecommendedSnapshot(f, v).Path; got != want {
+		if got := loss.FindRecommendedSnapshot(f, v).Path; got != want {
 			t.Errorf("beside a %s: got %q, want %q", p, got, want)
 		}
 	}
 	v.Recommended.Procedure = nodeops.ProcedureSalvage
 	sources := f.Snapshots()
-	if sources[1].Foreign = true; FindDefaultSource(sources, v) != 0 {
+	if sources[1].Foreign = true; loss.FindDefaultSource(sources, v) != 0 {
 		t.Error("another cluster's snapshot is preferred to the survivor's database")
 	}
 }
@@ -294,7 +296,7 @@ func TestUnreadDataGetsOnlyItsOwnReason(t *testing.T) {
 		"the data on master-1, master-2 could not be compared,": {"master-1", "master-2", "master-3"},
 		"the data directory on master-3 has no data to compare": {"master-3"},
 	} {
-		if got := said("en", []msg.Msg{describeUnread(f, nodes)}); !strings.Contains(got, want) {
+		if got := said("en", []msg.Msg{loss.DescribeUnread(f, nodes)}); !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -9,27 +9,28 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/loss"
 	"github.com/novatui/novatui/workflows/manual"
+	"github.com/novatui/novatui/workflows/member"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
+	"github.com/novatui/novatui/workflows/restore"
 )
 
 // accessDescriber is a Site that knows how the operator's machine reaches the nodes.
 type accessDescriber interface{ DescribeAccess() runbook.Access }
 
-// isManual reports whether the cluster is repaired by hand, from a runbook.
-func isManual(f etcdops.Facts) bool { return f.Platform().Traits().Distro != nil }
-
 // buildManual builds the plan of a procedure that the operator performs. It has a runbook unless a guard stops it.
-func buildManual(pl *planner) (engine.Plan, error) {
+func buildManual(pl *draft.Planner) (engine.Plan, error) {
 	var access runbook.Access
 	if site, ok := pl.Live.Source.(accessDescriber); ok {
 		access = site.DescribeAccess()
 	}
 	in, m := pl.In, manual.NewPlanner(pl.In, access)
-	d := newPlan(pl, in.Request, msg.M("ui.procedure."+string(in.Request.Procedure)))
+	d := draft.New(pl, in.Request, msg.M("ui.procedure."+string(in.Request.Procedure)))
 	if m.Refuse().Zero() {
 		if err := describeManual(d, m); err != nil {
 			return engine.Plan{}, err
@@ -54,8 +55,8 @@ func buildManual(pl *planner) (engine.Plan, error) {
 }
 
 // describeManual sets a plan's title, and what it keeps.
-func describeManual(d *draft, m manual.Planner) error {
-	in := d.pl.In
+func describeManual(d *draft.Plan, m manual.Planner) error {
+	in := d.Planner.In
 	nodes, seed := in.Request.Nodes, m.ChooseSeed()
 	d.Kept(msg.M("restore.kept", "aside", in.AsideSuffix()))
 	switch name := in.Request.Procedure; {
@@ -70,9 +71,9 @@ func describeManual(d *draft, m manual.Planner) error {
 		d.Title(msg.M("restart.title", "members", in.Labels(nodes)))
 		d.Kept(msg.M("restart.kept"))
 	case name == nodeops.ProcedureRejoin:
-		return badRequest(msg.M("request.rejoin"))
+		return draft.BadRequest(msg.M("request.rejoin"))
 	default:
-		return badRequest(msg.M("request.restart"))
+		return draft.BadRequest(msg.M("request.restart"))
 	}
 	return nil
 }
@@ -83,7 +84,7 @@ var causesMendedByJoining = []string{"distro-address-changed", "distro-duplicate
 // listManualGuards returns those guards of the other platforms that apply, and then the distribution's own.
 func listManualGuards(in *planning.Input, m manual.Planner) []guard.Rule {
 	if why := m.Refuse(); !why.Zero() {
-		return []guard.Rule{refuseOnPlatform(why)}
+		return []guard.Rule{member.RefuseOnPlatform(why)}
 	}
 	nodes := in.Request.Nodes
 	mended := append([]string{"distro-reset-flag", "distro-etcd-orphaned", "distro-no-join"}, causesMendedByJoining...)
@@ -98,7 +99,7 @@ func listManualGuards(in *planning.Input, m manual.Planner) []guard.Rule {
 		node := nodes[0]
 		rules = []guard.Rule{
 			guard.RequireReachable(nodes), guard.RequireQuorumAfterRemoval(node), guard.RequireNoPendingMember(node),
-			guard.RequireSaneDataDir(nodes), guard.RequireNoOutsideCause(nodes, mended...), newerDataExists(in, served, nodes), guard.RequireSpace(nodes, leaderDB),
+			guard.RequireSaneDataDir(nodes), guard.RequireNoOutsideCause(nodes, mended...), loss.NewerDataExists(in, loss.Served, nodes), guard.RequireSpace(nodes, query.LeaderDB),
 		}
 		if !m.HasLeftAddress(node) {
 			rules = append(rules, guard.RequireUnhealthy(node))
@@ -121,12 +122,12 @@ func listManualReplaceGuards(in *planning.Input, m manual.Planner, mended []stri
 	switch {
 	case m.IsReaddress():
 	case in.Request.Procedure == nodeops.ProcedureSalvage:
-		rules = append(listSurvivorGuards(in, all), requireQuorumLost(in), guard.RequireOldMajorityDead(in.Gone()))
+		rules = append(restore.ListSurvivorGuards(in, all), draft.RequireQuorumLost(in), guard.RequireOldMajorityDead(in.Gone()))
 	default:
 		mended = append(mended, "nospace-alarm")
-		rules = []guard.Rule{requireQuorumLost(in), guard.RequireOldMajorityDead(in.Gone()), newerThanSnapshot(in)}
+		rules = []guard.Rule{draft.RequireQuorumLost(in), guard.RequireOldMajorityDead(in.Gone()), loss.NewerThanSnapshot(in)}
 		if len(in.Snapshots) > 0 {
-			rules = append(rules, listSnapshotGuards(in, true)...)
+			rules = append(rules, restore.ListSnapshotGuards(in, true)...)
 		}
 		if !m.RestoresKeys() {
 			rules = append(rules, guard.RequireEncryptionKeys(in.ChosenCopy))
@@ -136,9 +137,9 @@ func listManualReplaceGuards(in *planning.Input, m manual.Planner, mended []stri
 		guard.RequireClusterReachable(all), guard.RequireSaneDataDir(all), guard.RequireNoOutsideCause(all, mended...),
 		guard.RequireSpace(all, func(f etcdops.Facts, n nodeops.NodeFacts) int64 {
 			if n.Node == seed {
-				return restoreNeeds(in, f, n)
+				return restore.RestoreNeeds(in, f, n)
 			}
-			return restoreNeeds(in, f, n) / 2 // It gets only the database.
+			return restore.RestoreNeeds(in, f, n) / 2 // It gets only the database.
 		}),
 	}, rules...)
 }
@@ -151,9 +152,9 @@ func assessManual(p procedure, f etcdops.Facts, v etcdops.Verdict, r planning.Re
 	pl := newPlanner(nil, planning.Stored{Facts: f, Verdict: v}, r)
 	m := manual.NewPlanner(pl.In, runbook.Access{})
 	if why := m.Refuse(); !why.Zero() {
-		return assessed(p.name, r.Nodes, pl.Guards(refuseOnPlatform(why)))
+		return assessed(p.name, r.Nodes, pl.Guards(member.RefuseOnPlatform(why)))
 	}
-	a := assessed(p.name, r.Nodes, pl.Guards(slices.Concat(goneRules(pl.In), listManualGuards(pl.In, m))...))
+	a := assessed(p.name, r.Nodes, pl.Guards(slices.Concat(draft.GoneRules(pl.In), listManualGuards(pl.In, m))...))
 	a.Runbook, a.Verdict, a.Gone = a.Verdict, Blocked, pl.In.Gone()
 	if a.Runbook == Blocked {
 		return a

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/workflows/draft"
 )
 
 // Next is what a repair that follows the recommendations does after a diagnosis.
@@ -63,7 +64,7 @@ func DescribeWorking(v etcdops.Verdict, isRepaired bool) msg.Msg {
 	said := msg.M("fix.loop.works", "repaired", isRepaired, "kubernetes", works, "unverified", isRepaired && works && v.Kubernetes.Deploys != etcdops.ClaimWorking)
 	// kubectl on a node is how the operator will check the result.
 	broken := slices.DeleteFunc(slices.Clone(v.Threats), func(m msg.Msg) bool { return m.ID != "threat.stale-kubeconfig" && m.ID != "threat.stale-lease" })
-	return sentences(append([]msg.Msg{said}, broken...)...)
+	return draft.JoinSentences(append([]msg.Msg{said}, broken...)...)
 }
 
 // canFollow reports whether a recommendation can be planned and run as it stands.

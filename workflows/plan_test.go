@@ -13,13 +13,14 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
 )
 
 // noSite is for plans that ask nothing while they are made.
 type noSite struct {
-	Site
+	draft.Site
 	found []nodeops.Snapshot
 	// cannot is the node on which novatui's own program does not run.
 	cannot string
@@ -71,7 +72,7 @@ func goodSnapshot(node string) nodeops.Snapshot {
 	}
 }
 
-func mustBuild(t *testing.T, site Site, f etcdops.Facts, v etcdops.Verdict, r planning.Request) engine.Plan {
+func mustBuild(t *testing.T, site draft.Site, f etcdops.Facts, v etcdops.Verdict, r planning.Request) engine.Plan {
 	t.Helper()
 	r.Tag = "20261103-140314"
 	p, err := Build(context.Background(), site, f, v, r)
@@ -334,10 +335,10 @@ func TestPlanOutlivesACrash(t *testing.T) {
 	for since, same := range map[int64]bool{20: true, 3600: false} {
 		f, v := factsOf(3)
 		f.Nodes[1].Service.Restarts, f.Nodes[1].Service.SinceSeconds = 3, since
-		up := identity(planning.Stored{Facts: f, Verdict: v})
+		up := draft.Identity(planning.Stored{Facts: f, Verdict: v})
 		down(&f, &v, 1, etcdops.Cause{})
 		f.Nodes[1].Service.State = nodeops.ServiceRetrying
-		if got := identity(planning.Stored{Facts: f, Verdict: v}) == up; got != same {
+		if got := draft.Identity(planning.Stored{Facts: f, Verdict: v}) == up; got != same {
 			t.Errorf("after %d seconds: the same cluster %t", since, got)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/postrestore"
 )
 
 // afterRestore makes a kubeadm cluster whose etcd started a minute ago. master-2's scheduler is older, master-3's
@@ -37,17 +38,17 @@ func TestFollowUp(t *testing.T) {
 	for name, c := range map[string]struct {
 		procedure nodeops.Procedure
 		change    func(before, after *etcdops.Facts)
-		want      FollowUp
+		want      postrestore.FollowUp
 	}{
-		"restore": {nodeops.ProcedureRestore, func(_, _ *etcdops.Facts) {}, FollowUp{
+		"restore": {nodeops.ProcedureRestore, func(_, _ *etcdops.Facts) {}, postrestore.FollowUp{
 			NeedsBackup: true,
 			Offered:     true, ControlPlanes: []string{"master-2"}, Kubelets: []string{"master-1", "master-2"}, Workers: workers, Stale: stale,
 		}},
-		"restore without a kubeconfig": {nodeops.ProcedureRestore, func(_, after *etcdops.Facts) { after.ControlPlane = controlplane.Facts{} }, FollowUp{NeedsBackup: true}},
-		"rejoin":                       {nodeops.ProcedureRejoin, func(_, _ *etcdops.Facts) {}, FollowUp{}},
+		"restore without a kubeconfig": {nodeops.ProcedureRestore, func(_, after *etcdops.Facts) { after.ControlPlane = controlplane.Facts{} }, postrestore.FollowUp{NeedsBackup: true}},
+		"rejoin":                       {nodeops.ProcedureRejoin, func(_, _ *etcdops.Facts) {}, postrestore.FollowUp{}},
 		"postrestore that registered a node": {
 			nodeops.ProcedurePostRestore, func(before, _ *etcdops.Facts) { before.Kubernetes.Nodes = before.Kubernetes.Nodes[:3] },
-			FollowUp{Workers: workers, Stale: stale, Unmarked: []string{"master-2"}},
+			postrestore.FollowUp{Workers: workers, Stale: stale, Unmarked: []string{"master-2"}},
 		},
 	} {
 		f, v := factsOf(3)

@@ -5,13 +5,22 @@ import (
 	"slices"
 	"time"
 
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/fixcause"
 	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/loss"
+	"github.com/novatui/novatui/workflows/maintain"
+	"github.com/novatui/novatui/workflows/member"
 	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/postrestore"
 	"github.com/novatui/novatui/workflows/query"
+	"github.com/novatui/novatui/workflows/renew"
+	"github.com/novatui/novatui/workflows/restore"
+	"github.com/novatui/novatui/workflows/rollback"
 	"github.com/novatui/novatui/workflows/stepkit"
 )
 
@@ -36,7 +45,7 @@ type procedure struct {
 	waits time.Duration
 	// gone: it can do without machines that are gone for good (Request.Gone).
 	gone  bool
-	build func(*planner, planning.Request) (engine.Plan, error)
+	build func(*draft.Planner, planning.Request) (engine.Plan, error)
 	// takes is how long it takes on n nodes as a rule, with a small database. perGB is added for each gigabyte, and inPods
 	// where it waits for kubelets (docs/dev/benchmarks.md).
 	takes         func(n int) time.Duration
@@ -70,28 +79,28 @@ func procedures() []procedure {
 			offered: listFixable, guards: fixcause.ListGuards, sideEffects: []declaration{declareActions},
 		},
 		{
-			name: nodeops.ProcedureRenew, scope: SomeNodes, build: renew, takes: renewTakes,
-			offered: renewable, guards: renewGuards,
+			name: nodeops.ProcedureRenew, scope: SomeNodes, build: renew.Plan, takes: renew.Takes,
+			offered: renew.Renewable, guards: renew.Guards,
 			again: again{needless: renewNeedless, right: authoritiesValid},
 		},
 		{
-			name: nodeops.ProcedureRestart, scope: SomeNodes, build: restart,
+			name: nodeops.ProcedureRestart, scope: SomeNodes, build: member.Restart,
 			takes:   func(n int) time.Duration { return time.Duration(5+5*n) * time.Second },
-			offered: repairable(nodeops.ProcedureRestart), guards: restartGuards, sideEffects: []declaration{declareMovedManifest},
+			offered: repairable(nodeops.ProcedureRestart), guards: member.RestartGuards, sideEffects: []declaration{declareMovedManifest},
 			again: again{needless: noneBegun(planning.StepRestart), right: restartRight},
 		},
 		{
-			name: nodeops.ProcedureDefrag, build: defrag, takes: defragTakes, perGB: copyingPerGB, waits: 3 * stepkit.DefragRest,
-			offered: defragOffered, guards: defragGuards,
+			name: nodeops.ProcedureDefrag, build: maintain.Defrag, takes: maintain.DefragTakes, perGB: copyingPerGB, waits: 3 * stepkit.DefragRest,
+			offered: maintain.DefragOffered, guards: maintain.DefragGuards,
 			again: again{needless: defragNeedless, right: sameData},
 		},
 		{
-			name: nodeops.ProcedureRelieve, scope: SomeNodes, build: relieve, takes: always(30 * time.Second),
-			offered: ailing, guards: relieveGuards, sideEffects: []declaration{declareVacuum},
+			name: nodeops.ProcedureRelieve, scope: SomeNodes, build: maintain.Relieve, takes: always(30 * time.Second),
+			offered: maintain.Ailing, guards: maintain.RelieveGuards, sideEffects: []declaration{declareVacuum},
 		},
 		{
-			name: nodeops.ProcedureReaddress, scope: SomeNodes, build: readdress,
-			takes: readdressTakes, offered: movedNodes, guards: readdressGuards, sideEffects: []declaration{declareUnmasking, declareMove},
+			name: nodeops.ProcedureReaddress, scope: SomeNodes, build: member.Readdress,
+			takes: member.ReaddressTakes, offered: member.MovedNodes, guards: member.ReaddressGuards, sideEffects: []declaration{declareUnmasking, declareMove},
 			again: again{needless: noneBegun(planning.StepAddress, planning.StepEnv), right: restartRight},
 		},
 		{
@@ -100,37 +109,37 @@ func procedures() []procedure {
 				nodes := repairable(nodeops.ProcedureRejoin)(f, v)
 				return nodes[:min(1, len(nodes))]
 			},
-			guards:      func(in *planning.Input, nodes []string) []guard.Rule { return rejoinGuards(in, nodes[0]) },
+			guards:      func(in *planning.Input, nodes []string) []guard.Rule { return member.RejoinGuards(in, nodes[0]) },
 			again:       again{needless: noneBegun(planning.StepRemove, planning.StepAdd), right: rejoinRight},
 			sideEffects: []declaration{declareUnmasking, declareAddition, declareMovedManifest},
 		},
 		{
-			name: nodeops.ProcedureRemove, scope: SomeNodes, build: remove,
+			name: nodeops.ProcedureRemove, scope: SomeNodes, build: member.Remove,
 			takes: func(n int) time.Duration { return time.Duration(10+5*n) * time.Second },
 			// Without quorum nothing can be removed, and the other procedures do without the machine.
 			offered: func(f etcdops.Facts, v etcdops.Verdict) []string {
 				if !v.Quorum.Holds {
 					return nil
 				}
-				return silentMembers(f)
+				return draft.SilentMembers(f)
 			},
-			guards: removeGuards,
+			guards: member.RemoveGuards,
 		},
 	}, replacingProcedures(), []procedure{
 		{
-			name: nodeops.ProcedureJoin, scope: OneNode, gone: true, build: join, takes: always(time.Minute), perGB: copyingPerGB,
+			name: nodeops.ProcedureJoin, scope: OneNode, gone: true, build: member.Join, takes: always(time.Minute), perGB: copyingPerGB,
 			offered:     joinable,
-			guards:      func(in *planning.Input, nodes []string) []guard.Rule { return joinGuards(in, nodes[0]) },
+			guards:      func(in *planning.Input, nodes []string) []guard.Rule { return member.JoinGuards(in, nodes[0]) },
 			again:       again{needless: noneBegun(planning.StepRemove, planning.StepAdd, planning.StepStart), right: joinRight},
 			sideEffects: []declaration{declareUnmasking, declareAddition, declareKeys, declarePattern},
 		},
 		{
-			name: nodeops.ProcedurePostRestore, build: postRestore, takes: always(30 * time.Second),
-			offered: postRestoreOffered, guards: postRestoreGuards,
+			name: nodeops.ProcedurePostRestore, build: postrestore.Plan, takes: always(30 * time.Second),
+			offered: postrestore.ListOffered, guards: postrestore.Guards,
 			again: again{right: postRestoreRight},
 		},
-		{name: nodeops.ProcedureRollback, build: rollback, takes: always(15 * time.Second)},
-		{name: nodeops.ProcedurePractice, build: practice, takes: always(30 * time.Second), again: again{needless: quorumIsBack, right: replaceRight}},
+		{name: nodeops.ProcedureRollback, build: rollback.Plan, takes: always(15 * time.Second)},
+		{name: nodeops.ProcedurePractice, build: restore.Practice, takes: always(30 * time.Second), again: again{needless: quorumIsBack, right: replaceRight}},
 	}, operatedProcedures())
 }
 
@@ -141,23 +150,23 @@ func replacingProcedures() []procedure {
 	replacingEffects := []declaration{declareUnmasking, declareReturn, declareMove, declareMovedManifest}
 	return []procedure{
 		{
-			name: nodeops.ProcedureSalvage, gone: true, build: salvage, waits: 15 * time.Minute,
+			name: nodeops.ProcedureSalvage, gone: true, build: restore.Salvage, waits: 15 * time.Minute,
 			takes: always(10 * time.Second), perGB: copyingPerGB, inPods: 20 * time.Second,
-			offered: all, guards: salvageGuards,
+			offered: all, guards: restore.SalvageGuards,
 			again: replacing, sideEffects: replacingEffects,
 		},
 		{
-			name: nodeops.ProcedureRestore, gone: true, build: restore, waits: 30 * time.Minute,
+			name: nodeops.ProcedureRestore, gone: true, build: restore.FromSnapshot, waits: 30 * time.Minute,
 			takes: always(10 * time.Second), perGB: copyingPerGB, inPods: 20 * time.Second,
 			offered: all,
 			guards: func(in *planning.Input, nodes []string) []guard.Rule {
-				return append(restoreGuards(in, nodes, in.ChosenCopy), newerThanSnapshot(in))
+				return append(restore.Guards(in, nodes, in.ChosenCopy), loss.NewerThanSnapshot(in))
 			},
 			again: replacing, sideEffects: replacingEffects,
 		},
 		{
-			name: nodeops.ProcedureRebuild, gone: true, build: rebuildCluster, takes: always(time.Minute),
-			offered: rebuildable, guards: rebuildGuards,
+			name: nodeops.ProcedureRebuild, gone: true, build: restore.RebuildCluster, takes: always(time.Minute),
+			offered: restore.Rebuildable, guards: restore.RebuildGuards,
 			again: again{needless: quorumIsBack},
 		},
 	}
@@ -167,20 +176,20 @@ func operatedProcedures() []procedure {
 	const rewriting = 20 * time.Minute
 	return []procedure{
 		{
-			name: nodeops.ProcedureBackup, operated: true, build: backup, takes: always(30 * time.Second), guards: backupGuards,
+			name: nodeops.ProcedureBackup, operated: true, build: maintain.Backup, takes: always(30 * time.Second), guards: maintain.BackupGuards,
 			offered: func(f etcdops.Facts, _ etcdops.Verdict) []string { return query.MemberNodes(f) },
 		},
-		{name: nodeops.ProcedureEncrypt, operated: true, build: encrypt, takes: always(rewriting), offered: whileEncryption(false), guards: encryptGuards},
-		{name: nodeops.ProcedureDecrypt, operated: true, build: encrypt, takes: always(rewriting), offered: whileEncryption(true), guards: encryptGuards},
+		{name: nodeops.ProcedureEncrypt, operated: true, build: maintain.Encrypt, takes: always(rewriting), offered: maintain.WhileEncryption(false), guards: maintain.EncryptGuards},
+		{name: nodeops.ProcedureDecrypt, operated: true, build: maintain.Encrypt, takes: always(rewriting), offered: maintain.WhileEncryption(true), guards: maintain.EncryptGuards},
 	}
 }
 
 // rejoinOrRebuild plans a rejoin. A blank node gets its files from a full backup first.
-func rejoinOrRebuild(pl *planner, r planning.Request) (engine.Plan, error) {
+func rejoinOrRebuild(pl *draft.Planner, r planning.Request) (engine.Plan, error) {
 	if pl.In.Rebuild != nil && len(r.Nodes) == 1 {
-		return rebuildMember(pl, r)
+		return restore.RebuildMember(pl, r)
 	}
-	return rejoin(pl, r)
+	return member.Rejoin(pl, r)
 }
 
 func always(d time.Duration) func(int) time.Duration { return func(int) time.Duration { return d } }
@@ -256,7 +265,7 @@ func Takes(name nodeops.Procedure, f etcdops.Facts, n int) time.Duration {
 func EstimateFrom(name nodeops.Procedure, f etcdops.Facts, n int, source nodeops.Snapshot) time.Duration {
 	own := Estimate(name, n)
 	if name == nodeops.ProcedureRenew {
-		own += estimateKubeCerts(f, n)
+		own += renew.EstimateKubeCerts(f, n)
 	}
 	return scaleEstimate(own, name, f, source)
 }
@@ -272,7 +281,7 @@ func scaleEstimate(own time.Duration, name nodeops.Procedure, f etcdops.Facts, s
 		size = max(size, n.Endpoint.DBSize, n.Data.DBBytes)
 	}
 	if name == nodeops.ProcedureRestore { // The members may have no data left.
-		size = cmp.Or(source.ContentBytes, max(size, FindRecommendedSnapshot(f, etcdops.Verdict{}).ContentBytes))
+		size = cmp.Or(source.ContentBytes, max(size, loss.FindRecommendedSnapshot(f, etcdops.Verdict{}).ContentBytes))
 	}
 	own += time.Duration(float64(p.perGB) * float64(size) / 1e9).Round(5 * time.Second)
 	if f.Platform().Traits().Pods {
@@ -321,12 +330,12 @@ func defragNeedless(in *planning.Input, j journalled) bool {
 
 // renewNeedless: a healthy etcd says nothing of Kubernetes' certificates.
 func renewNeedless(in *planning.Input, j journalled) bool {
-	return len(findDueKubeCerts(in).Nodes) == 0 && findRepair(in).IsEmpty() &&
+	return len(renew.FindDueKubeCerts(in).Nodes) == 0 && renew.FindRepair(in).IsEmpty() &&
 		!slices.ContainsFunc(query.Renewals(in.Facts, in.Request.Nodes), func(r query.Renewal) bool { return j.begun(planning.CertKind(r.Spec.Use), r.Node) })
 }
 
 func replaceRight(in *planning.Input, all []string, j journalled) []guard.Rule {
-	rules := []guard.Rule{requireQuorumLost(in), resumeCheck{in}.servedSince(j), guard.RequireEnvEffective(all), guard.RequireCompatibleVersions(), guard.RequireValidCerts(all)}
+	rules := []guard.Rule{draft.RequireQuorumLost(in), resumeCheck{in}.servedSince(j), guard.RequireEnvEffective(all), guard.RequireCompatibleVersions(), guard.RequireValidCerts(all)}
 	if !j.begun(planning.StepStop, "") {
 		rules = append(rules, guard.RequireSameCluster())
 	}
@@ -335,7 +344,7 @@ func replaceRight(in *planning.Input, all []string, j journalled) []guard.Rule {
 
 func rejoinRight(in *planning.Input, nodes []string, j journalled) []guard.Rule {
 	if in.Rebuild != nil {
-		return rebuildMemberGuards(in, in.Request.Nodes[0])
+		return restore.RebuildMemberGuards(in, in.Request.Nodes[0])
 	}
 	rules := []guard.Rule{guard.RequireQuorumAfterRemoval(nodes[0]), guard.RequireNoPendingMember(nodes[0]), guard.RequireEnvEffective(nodes), guard.RequireJoinFlags(nodes[0]), guard.RequireCompatibleVersions(), guard.RequireValidCerts(nodes)}
 	if !j.begun(planning.StepStop, "") {
@@ -366,4 +375,22 @@ func authoritiesValid(_ *planning.Input, nodes []string, _ journalled) []guard.R
 // whether all are healthy.
 func sameData(*planning.Input, []string, journalled) []guard.Rule {
 	return []guard.Rule{guard.RequireEqualData()}
+}
+
+// notHere is the rule that refuses a procedure on a platform; refused is false where there is none.
+func notHere(p procedure, f etcdops.Facts) (r guard.Rule, refused bool) {
+	row := f.Platform().Traits()
+	why, refused := row.Theirs[p.name]
+	if how, theirs := row.Theirs[nodeops.ProcedureReaddress]; theirs && planning.Replaces(p.name) && len(member.MovedNodes(f, etcdops.Verdict{})) > 0 {
+		why, refused = how, true
+	}
+	if p.operated && !row.Operated {
+		why, refused = msg.M("guard.platform.only-openshift", "backup", p.name == nodeops.ProcedureBackup), true
+	}
+	return member.RefuseOnPlatform(why), refused
+}
+
+// postRestoreRight leaves the Node objects to their steps, because the run may have deleted them.
+func postRestoreRight(*planning.Input, []string, journalled) []guard.Rule {
+	return []guard.Rule{guard.RequireServing()}
 }

@@ -11,29 +11,12 @@ import (
 	"github.com/novatui/novatui/workflows/verify"
 )
 
-type (
-	// Proof is one thing that has to hold at the end of a run, and whether it does.
-	Proof = verify.Proof
-	// ProofResult says what a proof showed.
-	ProofResult = verify.ProofResult
-)
-
-// The results of a proof. Unproved is neither: it could not be checked.
-const (
-	Proved    = verify.Proved
-	Disproved = verify.Disproved
-	Unproved  = verify.Unproved
-)
-
-// ProveStep is the ID of the last step of every procedure, which proves that the cluster is as it should be.
-const ProveStep = verify.StepID
-
 // Proofs reads the proofs of a run from the values in its journal, in order.
-func Proofs(values map[string]string) []Proof { return verify.Read(values) }
+func Proofs(values map[string]string) []verify.Proof { return verify.Read(values) }
 
 // Judge tells what holds of a cluster that a plan was to leave healthy, from facts
 // taken now: what the report of a run that did not come to its own proof can say.
-func (o Opened) Judge(f etcdops.Facts, v etcdops.Verdict) []Proof {
+func (o Opened) Judge(f etcdops.Facts, v etcdops.Verdict) []verify.Proof {
 	in := o.input()
 	expected := in.ExpectedHealthy(in.Targets())
 	if len(expected) == 0 {

@@ -12,6 +12,8 @@ import (
 	"github.com/novatui/novatui/test/testkit/guardtest"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/install"
+	"github.com/novatui/novatui/workflows/restore"
 )
 
 // blankSite is one blank node that fits its archive.
@@ -72,7 +74,7 @@ func bindRebuild(rule func(fullbackup.Rebuild) guard.Rule) func(*blankSite) guar
 }
 
 var rebuildGuardTable = []guardtest.Row[blankSite]{
-	{Func: "requireFullBackup", ID: "full-backup", Rule: bindRebuild(requireFullBackup), Cases: blankCases{
+	{Func: "RequireFullBackup", ID: "full-backup", Rule: bindRebuild(restore.RequireFullBackup), Cases: blankCases{
 		blankRefuses("only a snapshot", "rebuild.backup.not-full", func(s *blankSite) { s.Backup.Nodes = nil }),
 		blankRefuses("an older one is full", "rebuild.backup.other", func(s *blankSite) { s.Backup = fullbackup.Backup{Other: "/old.db"} }),
 		blankRefuses("two archives of a member", "rebuild.backup.same-member", func(s *blankSite) { s.Backup.Nodes = append(s.Backup.Nodes, *s.from()) }),
@@ -81,7 +83,7 @@ var rebuildGuardTable = []guardtest.Row[blankSite]{
 		blankAsks("writable by others", "full-backup.shared", func(s *blankSite) { s.from().Shared = true }),
 		blankWarns("a file is left out", "full-backup.skipped", func(s *blankSite) { s.from().Skipped = []string{"/root/x"} }),
 	}},
-	{Func: "requireBlank", ID: "nodes-blank", Rule: func(*blankSite) guard.Rule { return requireBlank([]string{"m1"}) }, Cases: blankCases{
+	{Func: "RequireBlank", ID: "nodes-blank", Rule: func(*blankSite) guard.Rule { return install.RequireBlank([]string{"m1"}) }, Cases: blankCases{
 		blankRefuses("a process", "nodes-blank.runs", func(s *blankSite) { s.node().Running = []nodeops.ProcessFacts{{PID: 7}} }),
 		blankRefuses("a WAL", "nodes-blank.data", func(s *blankSite) { s.node().WAL.HasWAL = true }),
 		blankRefuses("the package's etcd", "nodes-blank.package", func(s *blankSite) { s.installPackage(); s.node().WAL.HasWAL = true }),
@@ -89,7 +91,7 @@ var rebuildGuardTable = []guardtest.Row[blankSite]{
 		blankWarns("renamed data", "nodes-blank.asides", func(s *blankSite) { s.node().Asides = []string{"/var/lib/etcd.novatui-1"} }),
 		blankPasses("a staged snapshot", "nodes-blank.pass", func(s *blankSite) { s.node().Asides = []string{"/var/lib/etcd.novatui-1.new"} }),
 	}},
-	{Func: "requireUnused", ID: "node-unused", Rule: bindRebuild(requireUnused), Cases: blankCases{
+	{Func: "RequireUnused", ID: "node-unused", Rule: bindRebuild(restore.RequireUnused), Cases: blankCases{
 		blankRefuses("files in the WAL directory", "node-unused.dir", func(s *blankSite) { s.survey().WAL.Exists = true }),
 		blankPasses("an empty mount", "node-unused.pass", func(s *blankSite) { s.survey().Data = nodeops.DirFacts{Exists: true, Empty: true} }),
 		blankRefuses("the peer port", "node-unused.port", func(s *blankSite) { s.survey().Ports = []string{"22", "2380"} }),
@@ -99,7 +101,7 @@ var rebuildGuardTable = []guardtest.Row[blankSite]{
 		blankRefuses("a manifest", "node-unused.manifest", func(s *blankSite) { s.survey().Manifest = "x.yaml" }),
 		blankRefuses("a worker", "node-unused.pods", func(s *blankSite) { s.survey().Pods = 4 }),
 	}},
-	{Func: "requireOldMembersGone", ID: "old-members-gone", Rule: func(s *blankSite) guard.Rule { return requireOldMembersGone(s.Rebuild, s.gone) }, Cases: blankCases{
+	{Func: "RequireOldMembersGone", ID: "old-members-gone", Rule: func(s *blankSite) guard.Rule { return restore.RequireOldMembersGone(s.Rebuild, s.gone) }, Cases: blankCases{
 		blankRefuses("one responds", "old-members-gone.alive", func(s *blankSite) { s.Alive = []string{"10.0.0.2:2380"} }),
 		blankAsks("one is not listed", "old-members-gone.unknown", (*blankSite).addMember),
 		blankWarns("a blank node has its address", "old-members-gone.left-out", func(s *blankSite) { s.addMember(); s.Facts.Nodes = append(s.Facts.Nodes, blankNode("m2", "10.0.0.2")) }),
@@ -108,11 +110,11 @@ var rebuildGuardTable = []guardtest.Row[blankSite]{
 			s.Facts.Nodes, s.gone = append(s.Facts.Nodes, nodeops.NodeFacts{Node: "m2", Address: "10.0.0.2"}), []string{"m2"}
 		}),
 	}},
-	{Func: "requireSameCluster", ID: "backup-current", Rule: func(s *blankSite) guard.Rule { return requireSameCluster(s.Rebuild, s.helper) }, Cases: blankCases{
+	{Func: "RequireSameCluster", ID: "backup-current", Rule: func(s *blankSite) guard.Rule { return restore.RequireSameCluster(s.Rebuild, s.helper) }, Cases: blankCases{
 		blankRefuses("another CA", "backup-current.ca", func(s *blankSite) { s.from().CAs = [][]byte{{1}} }),
 		blankRefuses("upgraded since", "backup-current.version", func(s *blankSite) { s.helper.Endpoint.Version = "3.7.0" }),
 	}},
-	{Func: "requirePackages", ID: "packages", Rule: bindRebuild(requirePackages), Cases: blankCases{
+	{Func: "RequirePackages", ID: "packages", Rule: bindRebuild(restore.RequirePackages), Cases: blankCases{
 		blankRefuses("a file", "packages.files", func(s *blankSite) { s.survey().MissingFiles = []string{"/usr/bin/etcd"} }),
 		blankRefuses("a user", "packages.user", func(s *blankSite) { s.survey().MissingUsers = []string{"etcd"} }),
 		blankRefuses("a group", "packages.group", func(s *blankSite) { s.survey().MissingGroups = []string{"etcd"} }),
@@ -122,22 +124,22 @@ var rebuildGuardTable = []guardtest.Row[blankSite]{
 		blankRefuses("swap", "packages.swap", func(s *blankSite) { s.survey().HasSwap = true }),
 		blankPasses("only etcd", "packages.pass", func(s *blankSite) { s.from().Images, *s.survey() = nil, fullbackup.Survey{Pods: -1} }),
 	}},
-	{Func: "requireVersions", ID: "backup-versions", Rule: func(s *blankSite) guard.Rule {
-		return requireVersions(s.Rebuild, nodeops.Snapshot{Version: "3.6.0"})
+	{Func: "RequireVersions", ID: "backup-versions", Rule: func(s *blankSite) guard.Rule {
+		return restore.RequireVersions(s.Rebuild, nodeops.Snapshot{Version: "3.6.0"})
 	}, Cases: blankCases{
 		blankRefuses("an older etcd", "backup-versions.etcd", func(s *blankSite) { s.from().Unit.Name, s.node().Versions.Etcd = "etcd.service", "3.5.20" }),
 		blankAsks("a newer kubelet", "backup-versions.kubelet", func(s *blankSite) { s.survey().Kubelet = "v1.35.0" }),
 		blankAsks("an old kubelet", "backup-versions.kubelet", func(s *blankSite) { s.survey().Kubelet = "v1.30.0" }),
 		blankWarns("an image without a tag", "backup-versions.unknown", func(s *blankSite) { s.from().Images[nodeops.APIServerName] = "r/api@sha256:12" }),
 	}},
-	{Func: "checkImages", ID: "images", Rule: bindRebuild(checkImages), Cases: blankCases{
+	{Func: "CheckImages", ID: "images", Rule: bindRebuild(restore.CheckImages), Cases: blankCases{
 		blankWarns("one is missing", "images.missing", func(s *blankSite) { s.survey().MissingImages = []string{"r/etcd:3.6.4-0"} }),
 	}},
-	{Func: "requireHostnames", ID: "hostnames", Rule: bindRebuild(requireHostnames), Cases: blankCases{
+	{Func: "RequireHostnames", ID: "hostnames", Rule: bindRebuild(restore.RequireHostnames), Cases: blankCases{
 		blankRefuses("the installer's default", "hostnames.other", func(s *blankSite) { s.node().Host.Hostname = "localhost" }),
 		blankPasses("upper case", "hostnames.pass", func(s *blankSite) { s.node().Host.Hostname = "M1" }),
 	}},
-	{Func: "requireAddresses", ID: "addresses", Rule: bindRebuild(requireAddresses), Cases: blankCases{
+	{Func: "RequireAddresses", ID: "addresses", Rule: bindRebuild(restore.RequireAddresses), Cases: blankCases{
 		blankRefuses("another one", "addresses.changed", (*blankSite).moveNode),
 		blankAsks("only advertised", "addresses.advertised", func(s *blankSite) { s.moveNode(); s.from().Listens = nil }),
 		blankRefuses("an unknown name", "addresses.unresolved", func(s *blankSite) { s.useName() }),
@@ -145,7 +147,7 @@ var rebuildGuardTable = []guardtest.Row[blankSite]{
 		blankPasses("a name of its own", "addresses.pass", func(s *blankSite) { s.useName("10.0.0.1") }),
 		blankWarns("unlisted", "addresses.unknown", func(s *blankSite) { s.node().Host.Addresses = nil }),
 	}},
-	{Func: "requireValidCerts", ID: "backup-certs", Rule: bindRebuild(requireValidCerts), Cases: blankCases{
+	{Func: "RequireValidCerts", ID: "backup-certs", Rule: bindRebuild(restore.RequireValidCerts), Cases: blankCases{
 		blankAsks("expired", "backup-certs.expired", func(s *blankSite) { s.from().FirstExpiry.At = s.CollectedAt.Add(-time.Hour) }),
 	}},
 }
@@ -157,7 +159,7 @@ func TestRebuildGuards(t *testing.T) {
 func TestChangedAddressHasItsCommand(t *testing.T) {
 	s := newBlankSite()
 	s.moveNode()
-	reason := requireAddresses(s.Rebuild).Evaluate(s.Facts, etcdops.Verdict{}).Reason
+	reason := restore.RequireAddresses(s.Rebuild).Evaluate(s.Facts, etcdops.Verdict{}).Reason
 	if got := msg.New("en").S(reason); !strings.Contains(got, "ip address add 10.0.0.1/24 dev eth0") {
 		t.Errorf("the refusal reads %q", got)
 	}

@@ -14,9 +14,11 @@ import (
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
+	"github.com/novatui/novatui/workflows/restore"
 )
 
 // Blank nodes show too little to check a rebuild that comes from them (taken.go). What it says of the backup is
@@ -33,7 +35,7 @@ type resurvey struct{ targets []fullbackup.Target }
 
 // PlanResume is Rebuild for a run that may have been begun on another machine. If that rebuilds blank nodes, it is
 // refused unless this machine has the same backup.
-func PlanResume(ctx context.Context, site Site, p engine.Plan, state engine.State) (engine.Plan, error) {
+func PlanResume(ctx context.Context, site draft.Site, p engine.Plan, state engine.State) (engine.Plan, error) {
 	o, err := Open(p)
 	if err != nil {
 		return engine.Plan{}, err
@@ -53,7 +55,7 @@ func PlanResume(ctx context.Context, site Site, p engine.Plan, state engine.Stat
 }
 
 // newTakenPlanner returns the planner of a rebuild from another machine, or of its rollback, on this machine's backup.
-func newTakenPlanner(ctx context.Context, site Site, f etcdops.Facts, s planning.Stored, r planning.Request) (*planner, error) {
+func newTakenPlanner(ctx context.Context, site draft.Site, f etcdops.Facts, s planning.Stored, r planning.Request) (*draft.Planner, error) {
 	local, can := site.(backupSite)
 	if !can {
 		return nil, fmt.Errorf("looking for the backup: %w", errors.ErrUnsupported)
@@ -71,12 +73,12 @@ func newTakenPlanner(ctx context.Context, site Site, f etcdops.Facts, s planning
 // relocateBackup returns what a run stores, with the backup as it is in the first directory that has it: the one that
 // the run names, or one of dirs. A copy that another user could have written is passed over, because they could have
 // written the run too.
-func relocateBackup(ctx context.Context, site Site, f etcdops.Facts, s planning.Stored, dirs []string) (planning.Stored, error) {
+func relocateBackup(ctx context.Context, site draft.Site, f etcdops.Facts, s planning.Stored, dirs []string) (planning.Stored, error) {
 	was := planning.NewInput(s, planning.Request{}).Rebuild
 	expected := was.Backup.Snapshot
 	why := msg.M("rebuild.taken.absent", "name", filepath.Base(expected), "dir", filepath.Dir(expected))
 	for _, dir := range append([]string{filepath.Dir(expected)}, dirs...) {
-		r, found := was.Relocate(dir, listRoots(f)...)
+		r, found := was.Relocate(dir, restore.ListRoots(f)...)
 		var snapshots []nodeops.Snapshot
 		if found && s.Undone == nil { // A rollback does not read the snapshot.
 			snapshots, found = inspectCopy(ctx, site, f, s.Snapshots, r.Backup.Snapshot)
@@ -100,7 +102,7 @@ func relocateBackup(ctx context.Context, site Site, f etcdops.Facts, s planning.
 }
 
 // inspectCopy inspects a file of this machine, and reports whether it is the one snapshot that a run names.
-func inspectCopy(ctx context.Context, site Site, f etcdops.Facts, named []nodeops.Snapshot, file string) ([]nodeops.Snapshot, bool) {
+func inspectCopy(ctx context.Context, site draft.Site, f etcdops.Facts, named []nodeops.Snapshot, file string) ([]nodeops.Snapshot, bool) {
 	if len(named) != 1 || !isFile(file) {
 		return nil, false
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
 )
@@ -53,8 +54,8 @@ func newTakenRebuild(inPod bool) takenRebuild {
 func (c takenRebuild) rollBack() takenRebuild {
 	pl := newPlanner(nil, c.stored, c.request)
 	u := &planning.Undone{Request: c.request, Facts: pl.In.Facts, Rebuild: c.stored.Rebuild}
-	pl.outline = func(d *draft) {
-		for _, stage := range d.stages {
+	pl.Outline = func(d *draft.Plan) {
+		for _, stage := range d.Stages {
 			for _, step := range stage.Steps {
 				u.Begun = append(u.Begun, step.ID)
 			}

@@ -11,12 +11,13 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/query"
 )
 
 // RecordRestore returns which history a run has begun, and from which data. It is zero unless the run bootstraps the cluster
 // with a token of its own. All of it follows from the plan and the journal, so the runs of every version have a record.
 func (o Opened) RecordRestore(state engine.State) (r etcdops.RestoreRecord) {
-	if !planning.Replaces(o.Request.Procedure) || isManual(o.Before.Facts) {
+	if !planning.Replaces(o.Request.Procedure) || query.IsManual(o.Before.Facts) {
 		return r
 	}
 	in := o.input()

@@ -12,7 +12,9 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/maintain"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
 )
@@ -146,12 +148,12 @@ func TestAFullDiskIsNamed(t *testing.T) {
 }
 
 // slowStatusSite has a member that is down, whose status takes so long that a wait ends within a query.
-type slowStatusSite struct{ Site }
+type slowStatusSite struct{ draft.Site }
 
 func (slowStatusSite) Status(ctx context.Context, f etcdops.Facts) (etcdops.Facts, error) {
 	select {
 	case <-ctx.Done():
-	case <-time.After(byItselfLimit * 2 / 3):
+	case <-time.After(maintain.ByItselfLimit * 2 / 3):
 	}
 	return f, ctx.Err()
 }
@@ -161,7 +163,7 @@ func TestReliefRestartsWhenItsWaitEndsWithinAQuery(t *testing.T) {
 		f, v := factsOf(3)
 		down(&f, &v, 1, etcdops.Cause{})
 		pl := newPlanner(slowStatusSite{}, planning.Stored{Facts: f, Verdict: v}, relieveOf("master-2"))
-		s, restarted := relieveSteps{pl.Builder}.startUnlessUp("master-2"), false
+		s, restarted := maintain.RelieveSteps{Builder: pl.Builder}.StartUnlessUp("master-2"), false
 		s.Guards, s.Verify = nil, func(context.Context, *engine.Exec) error { return nil }
 		s.Do = func(context.Context, *engine.Exec) error { restarted = true; return nil }
 		plan, err := engine.NewPlan("relieve", "nova-test", "lab", "", time.Now()).Title(msg.Raw("t")).Stage("s", msg.Raw("s"), s).Build()

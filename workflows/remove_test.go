@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/workflows/draft"
+	"github.com/novatui/novatui/workflows/member"
 	"github.com/novatui/novatui/workflows/planning"
 )
 
@@ -23,7 +25,7 @@ func TestRemoveAsksOfEachMachine(t *testing.T) {
 	if final, typed := blocks(p); len(final) > 0 || !slices.Equal(typed, []string{"gone:master-4", "gone:master-5"}) {
 		t.Fatalf("blocked by %v, to be typed %v", final, typed)
 	}
-	r.Overrides = map[string]string{"gone:master-4": GonePhrase("master-4"), "gone:master-5": GonePhrase("master-4")}
+	r.Overrides = map[string]string{"gone:master-4": draft.GonePhrase("master-4"), "gone:master-5": draft.GonePhrase("master-4")}
 	if _, typed := blocks(mustBuild(t, noSite{}, f, v, r)); !slices.Equal(typed, []string{"gone:master-5"}) {
 		t.Errorf("after one phrase for both: %v", typed)
 	}
@@ -80,7 +82,7 @@ func TestSpare(t *testing.T) {
 	silence(&f, &v, 3)
 	silence(&f, &v, 4)
 	pl := newPlanner(nil, planning.Stored{Facts: f, Verdict: v}, planning.Request{})
-	if now, then := v.Quorum.Spare(), spareWithout(pl.In, f.Members[3:]); now != 0 || then != 1 {
+	if now, then := v.Quorum.Spare(), member.SpareWithout(pl.In, f.Members[3:]); now != 0 || then != 1 {
 		t.Errorf("%d may fail now, %d afterwards", now, then)
 	}
 }

@@ -24,7 +24,7 @@ func TestCertificateIsSignedWhereTheKeyLies(t *testing.T) {
 	if !ok {
 		t.Fatal("nothing is known of the certificate")
 	}
-	s := pl.certs.Issue("master-2", spec, signer, a)
+	s := pl.Certs.Issue("master-2", spec, signer, a)
 	var on []string
 	for _, c := range s.Commands {
 		name, _, _ := script.Of(c.Command)

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/workflows/loss"
 	"github.com/novatui/novatui/workflows/planning"
 )
 
@@ -34,7 +35,7 @@ func TestCompleteReplayCoversOnlyTheWALsItRead(t *testing.T) {
 			r.Replay.CompleteAt = f.CollectedAt
 		}
 		var got []string
-		for _, m := range lostWith(newPlanner(nil, planning.Stored{Facts: f}, r).In, fromFile(etcdops.LocalNode, "/replayed.db"), []string{"master-1"}) {
+		for _, m := range loss.LostWith(newPlanner(nil, planning.Stored{Facts: f}, r).In, loss.FromFile(etcdops.LocalNode, "/replayed.db"), []string{"master-1"}) {
 			got = append(got, m.ID)
 		}
 		if !slices.Equal(got, c.want) {

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/test/testkit/guardtest"
 	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/restore"
 )
 
 func TestReapplyAfterAnEarlierRun(t *testing.T) {
@@ -36,8 +37,8 @@ func TestReapplyAfterAnEarlierRun(t *testing.T) {
 	} {
 		node.Asides, node.Kept, node.Runs = c.asides, c.kept, c.runs
 		fresh, err := Reapply(t.Context(), site, facts, verdict, plan, nil)
-		if !errors.Is(err, c.want) || (Ahead(fresh) != "") != c.stagesAhead {
-			t.Errorf("%s: got %v, and stages up to %q before the confirmation", name, err, Ahead(fresh))
+		if !errors.Is(err, c.want) || (restore.Ahead(fresh) != "") != c.stagesAhead {
+			t.Errorf("%s: got %v, and stages up to %q before the confirmation", name, err, restore.Ahead(fresh))
 		}
 	}
 }

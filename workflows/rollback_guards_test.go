@@ -8,14 +8,18 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/member"
 	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/renew"
+	"github.com/novatui/novatui/workflows/rollback"
 )
 
 const guardAside = "/var/lib/etcd/data.novatui-" + guardTag
 
 // rollback returns the planner that takes the requested run back.
-func (c *guardState) rollback() *planner {
+func (c *guardState) rollback() *draft.Planner {
 	undone := &planning.Undone{Run: "run-1", Request: c.request, Facts: c.base.Facts, Verdict: c.base.Verdict, Begun: c.begun, Done: c.done}
 	return newPlanner(nil, planning.Stored{Facts: c.Facts, Verdict: c.verdict, Undone: undone}, planning.Request{Tag: "20261104-090000"})
 }
@@ -41,9 +45,9 @@ func drill(c *guardState) {
 
 var rollbackRows = []guardRow{
 	{
-		Func: "rollbackPossible", ID: "rollback-possible",
+		Func: "RequirePossible", ID: "rollback-possible",
 		Setup: func(c *guardState) { c.plan(nodeops.ProcedureRejoin) },
-		Rule:  func(c *guardState) guard.Rule { return rollbackPossible(c.rollback().In) },
+		Rule:  func(c *guardState) guard.Rule { return rollback.RequirePossible(c.rollback().In) },
 		Cases: []guardCase{
 			refuses("removed", "rollback-possible.removed", dropMember),
 			refuses("added", "rollback-possible.added", func(c *guardState) { c.base.Facts.Members = c.base.Facts.Members[:1] }),
@@ -66,12 +70,12 @@ var rollbackRows = []guardRow{
 		},
 	},
 	{
-		Func: "oldDataThere", ID: "old-data-there",
+		Func: "OldDataThere", ID: "old-data-there",
 		Setup: func(c *guardState) {
 			c.begin(planning.StepAside, planning.StepPlace)
 			c.node().Asides = []string{guardAside}
 		},
-		Rule: func(c *guardState) guard.Rule { return oldDataThere(c.rollback().In) },
+		Rule: func(c *guardState) guard.Rule { return rollback.OldDataThere(c.rollback().In) },
 		Cases: []guardCase{
 			refuses("moved away", "old-data-there.block", func(c *guardState) { c.node().Asides = nil }),
 			passes("partly moved", "old-data-there.pass", func(c *guardState) { c.node().Asides[0] += ".part" }),
@@ -81,9 +85,9 @@ var rollbackRows = []guardRow{
 		},
 	},
 	{
-		Func: "oldDataThere", ID: "old-data-there",
+		Func: "OldDataThere", ID: "old-data-there",
 		Setup: func(c *guardState) { c.begin(planning.StepAside) },
-		Rule:  func(c *guardState) guard.Rule { return oldDataThere(c.rollback().In) },
+		Rule:  func(c *guardState) guard.Rule { return rollback.OldDataThere(c.rollback().In) },
 		Cases: []guardCase{
 			refuses("deleted", "old-data-there.block", func(c *guardState) { c.node().Data.Exists = false }),
 			refuses("emptied", "old-data-there.block", func(c *guardState) { c.node().Data.Empty = true }),
@@ -91,9 +95,9 @@ var rollbackRows = []guardRow{
 		},
 	},
 	{
-		Func: "envOurs", ID: "env-ours",
+		Func: "EnvOurs", ID: "env-ours",
 		Setup: func(c *guardState) { c.begin(planning.StepEnv) },
-		Rule:  func(c *guardState) guard.Rule { return envOurs(c.rollback().In) },
+		Rule:  func(c *guardState) guard.Rule { return rollback.EnvOurs(c.rollback().In) },
 		Cases: []guardCase{
 			refuses("edited", "env-ours.block", func(c *guardState) { c.node().Env.SHA256, c.node().Env.Values["ETCD_DEBUG"] = "edited", "true" }),
 			passes("unreachable", "env-ours.pass", func(c *guardState) { c.node().Env = etcdconf.EnvFacts{}; disconnect(c) }),
@@ -101,9 +105,9 @@ var rollbackRows = []guardRow{
 		},
 	},
 	{
-		Func: "laterChanges", ID: "later-changes",
+		Func: "LaterChanges", ID: "later-changes",
 		Setup: func(c *guardState) { c.node().Asides = []string{guardAside} },
-		Rule:  func(c *guardState) guard.Rule { return laterChanges(c.rollback().In) },
+		Rule:  func(c *guardState) guard.Rule { return rollback.LaterChanges(c.rollback().In) },
 		Cases: []guardCase{
 			refuses("a later run", "later-changes.block", func(c *guardState) { c.node().Kept = []string{"/etc/etcd.env.novatui-20261103-150000"} }),
 			passes("drill", "practice.undone", drill),
@@ -111,9 +115,9 @@ var rollbackRows = []guardRow{
 		},
 	},
 	{
-		Func: "rollbackHealthy", ID: "rollback-healthy",
+		Func: "RequireHealthy", ID: "rollback-healthy",
 		Setup: func(c *guardState) { c.planned().Service.State = nodeops.ServiceFailed },
-		Rule:  func(c *guardState) guard.Rule { return rollbackHealthy(c.rollback().In) },
+		Rule:  func(c *guardState) guard.Rule { return rollback.RequireHealthy(c.rollback().In) },
 		Cases: []guardCase{
 			refuses("healthy after a restart", "rollback-healthy.block", func(c *guardState) { c.begin(planning.StepRestart) }),
 			refuses("healthy at its new address", "rollback-healthy.address", func(c *guardState) { c.begin(planning.StepAddress) }),
@@ -122,12 +126,12 @@ var rollbackRows = []guardRow{
 		},
 	},
 	{
-		Func: "rollbackServing", ID: "rollback-serving",
+		Func: "CheckServing", ID: "rollback-serving",
 		Setup: func(c *guardState) {
 			c.begin(planning.StepPlace)
 			c.base.Verdict.Quorum.Holds, c.base.Verdict.Headline = false, msg.Raw("no quorum")
 		},
-		Rule: func(c *guardState) guard.Rule { return rollbackServing(c.rollback().In) },
+		Rule: func(c *guardState) guard.Rule { return rollback.CheckServing(c.rollback().In) },
 		Cases: []guardCase{
 			asks("the restored cluster serves", "rollback-serving.block", func(c *guardState) { c.begin(planning.StepStart) }),
 			passes("it has no quorum", "rollback-serving.pass", func(c *guardState) { c.begin(planning.StepStart); c.stop(0, 1) }),
@@ -141,9 +145,9 @@ var rollbackRows = []guardRow{
 		},
 	},
 	{
-		Func: "rollbackWrites", ID: "rollback-writes",
+		Func: "CheckWrites", ID: "rollback-writes",
 		Setup: func(c *guardState) { c.begin(planning.StepPlace) },
-		Rule:  func(c *guardState) guard.Rule { return rollbackWrites(c.rollback().In) },
+		Rule:  func(c *guardState) guard.Rule { return rollback.CheckWrites(c.rollback().In) },
 		Cases: []guardCase{
 			asks("started", "rollback-writes.block", func(c *guardState) { c.begin(planning.StepStart) }),
 			warns("drill", "practice.writes", func(c *guardState) { c.begin(planning.StepStart); drill(c) }),
@@ -151,9 +155,9 @@ var rollbackRows = []guardRow{
 		},
 	},
 	{
-		Func: "oldDataBack", ID: "old-data-back",
+		Func: "OldDataBack", ID: "old-data-back",
 		Setup: func(c *guardState) { c.begin(planning.StepAside) },
-		Rule:  func(c *guardState) guard.Rule { return oldDataBack(c.rollback().In) },
+		Rule:  func(c *guardState) guard.Rule { return rollback.OldDataBack(c.rollback().In) },
 		Cases: []guardCase{
 			refuses("still aside", "old-data-back.block", func(c *guardState) { c.node().Asides = []string{guardAside} }),
 			refuses("unreachable", "old-data-back.block", disconnect),
@@ -167,13 +171,13 @@ var rollbackRows = []guardRow{
 		},
 	},
 	{
-		Func: "oldCertsValid", ID: "old-certs-valid",
+		Func: "OldCertsValid", ID: "old-certs-valid",
 		Setup: func(c *guardState) {
 			c.plan(nodeops.ProcedureRenew)
 			c.begin(planning.CertKind("server"))
 			withCerts(&c.base.Facts, c.CollectedAt.Add(time.Hour))
 		},
-		Rule: func(c *guardState) guard.Rule { return oldCertsValid(c.rollback().In) },
+		Rule: func(c *guardState) guard.Rule { return renew.OldCertsValid(c.rollback().In) },
 		Cases: []guardCase{
 			refuses("expired since", "old-certs-valid.block", func(c *guardState) { c.CollectedAt = c.CollectedAt.Add(2 * time.Hour) }),
 			refuses("one of Kubernetes expired", "old-certs-valid.kubernetes", func(c *guardState) {
@@ -185,9 +189,9 @@ var rollbackRows = []guardRow{
 		},
 	},
 	{
-		Func: "notRolledOut", ID: "not-rolled-out",
+		Func: "NotRolledOut", ID: "not-rolled-out",
 		Setup: func(c *guardState) { c.begin(planning.StepStop) },
-		Rule:  func(c *guardState) guard.Rule { return notRolledOut(c.rollback().In) },
+		Rule:  func(c *guardState) guard.Rule { return member.NotRolledOut(c.rollback().In) },
 		Cases: []guardCase{
 			refuses("new revision", "not-rolled-out.block", func(c *guardState) { c.node().Env.SHA256 = "new" }),
 			passes("the script's manifest", "not-rolled-out.pass", func(c *guardState) { c.node().Env.SHA256, c.node().OpenShift.RestorePod = "new", true }),

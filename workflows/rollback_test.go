@@ -9,8 +9,11 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/loss"
 	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/rollback"
 )
 
 // TestRollbackStopsAMemberWithoutALog: a run may have died before it came to stop
@@ -31,7 +34,7 @@ func TestRollbackStopsAMemberWithoutALog(t *testing.T) {
 			f.Nodes[1].WAL.HasWAL = c.log
 			node := f.Nodes[1].Node
 			pl := newPlanner(nil, planning.Stored{Facts: f, Verdict: v, Undone: &planning.Undone{Facts: f, Verdict: v, Begun: []string{"stop/" + node}}}, planning.Request{})
-			steps := rollbackSteps{pl.Builder}.serviceAsBefore(node)
+			steps := rollback.Steps{Builder: pl.Builder}.ServiceAsBefore(node)
 			if len(steps) != 1 {
 				t.Fatalf("%d steps", len(steps))
 			}
@@ -50,7 +53,7 @@ func TestRollbackStopsAMemberWithoutALog(t *testing.T) {
 
 // planBesideEmptyCluster plans the rollback of a run that has stopped all members. The first has the real data and was
 // crashing; the others have founded an empty cluster, and responded.
-func planBesideEmptyCluster(platform nodeops.Platform, hasQuorum bool) *planner {
+func planBesideEmptyCluster(platform nodeops.Platform, hasQuorum bool) *draft.Planner {
 	f, v := factsOf(3)
 	f.MembersFrom, f.Members[0].ClientURLs = etcdops.FromLinearizable, nil
 	var begun []string
@@ -72,16 +75,16 @@ func TestRollbackStartsOnlyOneOfTwoClusters(t *testing.T) {
 			pl := planBesideEmptyCluster(platform, hasQuorum)
 			var got []string
 			for _, n := range pl.In.Facts.Nodes {
-				for _, step := range (rollbackSteps{pl.Builder}).serviceAsBefore(n.Node) {
+				for _, step := range (rollback.Steps{Builder: pl.Builder}).ServiceAsBefore(n.Node) {
 					got = append(got, step.Title.ID)
 				}
 			}
 			if !slices.Equal(got, want) {
 				t.Errorf("%s, quorum %t: got %q, want %q", platform, hasQuorum, got, want)
 			}
-			said := describeNotStarted(pl.In, etcdops.Facts{})
+			said := rollback.DescribeNotStarted(pl.In, etcdops.Facts{})
 			if len(said) != 1 || said[0].ID != "proof.rollback.strangers" {
-				t.Errorf("%s, quorum %t: the proof is %q", platform, hasQuorum, msg.New("en").S(sentences(said...)))
+				t.Errorf("%s, quorum %t: the proof is %q", platform, hasQuorum, msg.New("en").S(draft.JoinSentences(said...)))
 			}
 		}
 	}
@@ -92,10 +95,10 @@ func TestRollbackAcceptsAStrangerThatAnEarlierVersionStarted(t *testing.T) {
 	for _, isHeld := range []bool{false, true} {
 		now := planBesideEmptyCluster(nodeops.PlatformKubeadm, true).In.Facts
 		now.Nodes[0].Service.Held, now.Nodes[1].Service.Held = isHeld, isHeld
-		if differs := nodeAsBefore(in, now, "master-1"); !differs.Zero() {
+		if differs := rollback.NodeAsBefore(in, now, "master-1"); !differs.Zero() {
 			t.Errorf("held %t: the stranger has %s", isHeld, differs.ID)
 		}
-		if differs := nodeAsBefore(in, now, "master-2"); differs.Zero() == isHeld {
+		if differs := rollback.NodeAsBefore(in, now, "master-2"); differs.Zero() == isHeld {
 			t.Errorf("held %t: a member that served has %q", isHeld, differs.ID)
 		}
 	}
@@ -132,10 +135,10 @@ func TestRollbackKnowsWhatTheRunWrote(t *testing.T) {
 				Facts: f, Verdict: v, Joined: joined, Request: planning.Request{Procedure: c.procedure, Nodes: []string{"master-2"}, Tag: "20261103-140314"},
 				Begun: []string{"aside/master-2", c.place + "/master-2", "env/master-2", "start/master-2"},
 			}}, planning.Request{})
-			if said := envOurs(pl.In).Evaluate(now, v); said.Status != c.ours {
+			if said := rollback.EnvOurs(pl.In).Evaluate(now, v); said.Status != c.ours {
 				t.Errorf("the env file: %s, want %s", said.Status, c.ours)
 			}
-			if said := rollbackWrites(pl.In).Evaluate(now, v); said.Status != c.writes {
+			if said := rollback.CheckWrites(pl.In).Evaluate(now, v); said.Status != c.writes {
 				t.Errorf("what clients wrote: %s, want %s", said.Status, c.writes)
 			}
 		})
@@ -159,7 +162,7 @@ func TestRollbackLosesWritesFromTheFirstStart(t *testing.T) {
 	} {
 		undone := &planning.Undone{Facts: f, Verdict: v, Begun: []string{planning.StepID(planning.StepPlace, "master-1"), planning.StepID(planning.StepStart, "master-1")}}
 		undone.ServesFrom = findFirstStart(planning.RestoreHosts(f), engine.Replay(c.events))
-		if got := stateLoss(planning.NewInput(planning.Stored{Facts: f, Verdict: v, Undone: undone}, planning.Request{})).After; !got.Equal(c.want) {
+		if got := loss.State(planning.NewInput(planning.Stored{Facts: f, Verdict: v, Undone: undone}, planning.Request{})).After; !got.Equal(c.want) {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
 		}
 	}

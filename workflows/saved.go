@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
@@ -25,12 +26,12 @@ func (e *OtherVersionError) Unwrap() []error {
 
 // checkSavedPlan returns nil if fresh may run in place of saved, whose hash differs. The hash covers script texts and
 // checks, which change with nearly every version, so across versions the cluster and the changes are compared apart.
-func checkSavedPlan(site Site, saved Opened, fresh engine.Plan) error {
+func checkSavedPlan(site draft.Site, saved Opened, fresh engine.Plan) error {
 	// What this version plans from the saved facts tells a change of novatui from a change of the cluster.
 	rebuilt, rebuildErr := Rebuild(site, saved.Plan)
 	sameVersion := rebuildErr == nil && rebuilt.Hash == saved.Hash && saved.MadeBy == fresh.MadeBy
 	// Versions compute the identity differently, and collect different facts for it.
-	sameCluster := fresh.Identity == saved.Identity || fresh.Identity == identity(saved.Before)
+	sameCluster := fresh.Identity == saved.Identity || fresh.Identity == draft.Identity(saved.Before)
 	if sameVersion || !sameCluster {
 		return explainStale(saved, fresh)
 	}

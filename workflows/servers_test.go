@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/planning"
 )
 
@@ -51,10 +52,10 @@ func TestAPIEtcd(t *testing.T) {
 			move(&f, &v, 1)
 		}
 		pl := newPlanner(nil, planning.Stored{Facts: f, Verdict: v}, planning.Request{})
-		api := endpointList{pl.In}
+		api := draft.EndpointList{In: pl.In}
 		pl.In.Request = c.request
 		was := strings.FieldsFunc(c.was, func(r rune) bool { return r == ',' })
-		if got := strings.Join(api.apiEtcd(was), ","); got != c.now {
+		if got := strings.Join(api.Edit(was), ","); got != c.now {
 			t.Errorf("%s: %s becomes %s, want %s", name, c.was, got, c.now)
 		}
 	}
@@ -78,7 +79,7 @@ func TestAPIEtcdOfAJoin(t *testing.T) {
 		{[]string{"https://127.0.0.1:2379"}, 0},
 		{[]string{"https://10.0.0.1:2379", "https://10.0.0.2:2379", "https://10.0.0.4:2379"}, 0},
 	} {
-		got := endpointList{pl.In}.apiEtcd(c.list)
+		got := draft.EndpointList{In: pl.In}.Edit(c.list)
 		if len(got) != len(c.list)+c.more || !slices.Equal(got[:len(c.list)], c.list) || c.more > 0 && got[len(got)-1] != "https://10.0.0.4:2379" {
 			t.Errorf("%v becomes %v", c.list, got)
 		}

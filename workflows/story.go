@@ -9,10 +9,12 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
 	"github.com/novatui/novatui/workflows/stepkit"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 // WhatHappened tells why a run was needed, a sentence each: the causes that the
@@ -106,7 +108,7 @@ func (o Opened) StillToFindOut(now etcdops.Verdict) []msg.Msg {
 		if open || !msg.Known(id) {
 			continue
 		}
-		ask := func(who any) msg.Msg { return sentences(msg.M(id, "who", who), tookRoom(stored.Facts, c)) }
+		ask := func(who any) msg.Msg { return draft.JoinSentences(msg.M(id, "who", who), tookRoom(stored.Facts, c)) }
 		question := english.S(ask("")) // Several causes share one.
 		nodes[question] = append(nodes[question], who(stored.Facts, c.Node))
 		if at, asked := places[question]; asked {
@@ -144,7 +146,7 @@ func OpenCauses(f etcdops.Facts, v etcdops.Verdict) []msg.Msg {
 		if c.Confidence == etcdops.Possible || len(c.Do) == 0 || recommended || HasFix(c) {
 			continue
 		}
-		key := english.S(sentences(c.Title, withSubjects(c.Do[0], "", "")))
+		key := english.S(draft.JoinSentences(c.Title, withSubjects(c.Do[0], "", "")))
 		if at, known := places[key]; known && key == msg.Unmarked(key) { // A command is for one node.
 			groups[at] = append(groups[at], c)
 			continue
@@ -354,7 +356,7 @@ func (o Opened) writesBack(state engine.State, out *Outage) time.Time {
 			kind, _ := planning.About(step.ID)
 			var at time.Time
 			switch st := state.Step(step.ID); {
-			case step.ID == ProveStep && o.verifiesWrites():
+			case step.ID == verify.StepID && o.verifiesWrites():
 				at = st.FirstDone // The wait for a resume is no outage.
 			case st.Status.Finished() && (kind == planning.StepTestWrite || kind == planning.StepWait && !alarm):
 				at = st.Ended

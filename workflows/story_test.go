@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 var noon = time.Date(2026, 11, 3, 12, 0, 0, 0, time.UTC)
@@ -194,10 +195,10 @@ func TestVerificationEndsAnOutage(t *testing.T) {
 	works := etcdops.Verdict{State: etcdops.ClusterHealthy}
 	lost := etcdops.Verdict{State: etcdops.ClusterQuorumLost, NoWritesSince: noon.Add(-time.Hour)}
 	first := noon.Add(time.Minute)
-	passed := engine.Event{Type: engine.StepDone, Step: ProveStep, Time: first}
-	again := engine.Event{Type: engine.StepIntent, Step: ProveStep, Time: noon.Add(time.Hour)}
+	passed := engine.Event{Type: engine.StepDone, Step: verify.StepID, Time: first}
+	again := engine.Event{Type: engine.StepIntent, Step: verify.StepID, Time: noon.Add(time.Hour)}
 	ended := func(how engine.EventType) engine.Event {
-		return engine.Event{Type: how, Step: ProveStep, Time: noon.Add(2 * time.Hour)}
+		return engine.Event{Type: how, Step: verify.StepID, Time: noon.Add(2 * time.Hour)}
 	}
 	for name, c := range map[string]struct {
 		undone  *planning.Undone
@@ -210,7 +211,7 @@ func TestVerificationEndsAnOutage(t *testing.T) {
 		"rolled back to a quorum":    {&planning.Undone{Verdict: works}, []engine.Event{passed}, first},
 		"rolled back to lost quorum": {&planning.Undone{Verdict: lost}, []engine.Event{passed}, time.Time{}},
 	} {
-		o := opened(t, storyPlan(t, lost, ProveStep))
+		o := opened(t, storyPlan(t, lost, verify.StepID))
 		o.Before.Undone = c.undone
 		if got := o.WritesStopped(engine.Replay(c.journal), etcdops.Facts{}, etcdops.Verdict{}); !got.To.Equal(c.want) {
 			t.Errorf("%s: the outage ended at %v, want %v", name, got.To, c.want)

@@ -10,9 +10,11 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/renew"
 )
 
 // A run that another machine began comes from the nodes, and whoever is root on one of them can
@@ -22,7 +24,7 @@ import (
 
 // CompareTaken compares what the run would do on some nodes with what these show now; see
 // engine.Plan.Taken.
-func (fr frame) CompareTaken(pl *planner, nodes []string) (found engine.Finding, unseen []string) {
+func (fr frame) CompareTaken(pl *draft.Planner, nodes []string) (found engine.Finding, unseen []string) {
 	compare := planComparison{in: pl.In, resurvey: fr.resurvey}
 	f, _ := pl.Live.Latest()
 	for _, node := range nodes {
@@ -59,7 +61,7 @@ func (pc planComparison) unlike(f etcdops.Facts, unseen []string) msg.Msg {
 		return msg.M("guard.run-known.other", "why", engine.Explain(err))
 	}
 	// Only the stored facts say what was wrong and what the CA is to sign, and the run has removed the evidence itself.
-	if slices.ContainsFunc(would, isReissue) {
+	if slices.ContainsFunc(would, renew.IsReissue) {
 		return msg.M("guard.run-known.reissue")
 	}
 	should, err := stepsOf(pc.retold(f), pc.in.Request)
@@ -99,8 +101,8 @@ func findUntakeable(in *planning.Input) msg.Msg {
 func stepsOf(s planning.Stored, r planning.Request) ([]engine.NodeCommand, error) {
 	pl := newPlanner(nil, s, r)
 	var all []engine.NodeCommand
-	pl.outline = func(d *draft) {
-		for _, stage := range d.stages {
+	pl.Outline = func(d *draft.Plan) {
+		for _, stage := range d.Stages {
 			for _, step := range stage.Steps {
 				all = append(append(all, step.Commands...), step.Checks...)
 			}
@@ -179,13 +181,13 @@ func (pc planComparison) retoldFacts(f, was etcdops.Facts) etcdops.Facts {
 
 // retoldNode is retoldFacts for a node.
 func (pc planComparison) retoldNode(f etcdops.Facts, n, now nodeops.NodeFacts) nodeops.NodeFacts {
-	api := endpointList{pc.in}
+	api := draft.EndpointList{In: pc.in}
 	n.Host.Kubeadm, n.Host.Hostname, n.Host.Addresses = now.Host.Kubeadm, now.Host.Hostname, now.Host.Addresses
 	// These are looked at only while a disk is full, or a clock is wrong.
 	n.Room.JournalDir, n.Time.Service = cmp.Or(now.Room.JournalDir, n.Room.JournalDir), cmp.Or(now.Time.Service, n.Time.Service)
 	n.Authorities, n.KeyFile = now.Authorities, now.KeyFile
 	n.Certs = pc.retoldCerts(n, now.Certs)
-	if written := api.apiEtcd(n.APIEtcd); !slices.Equal(now.APIEtcd, written) {
+	if written := api.Edit(n.APIEtcd); !slices.Equal(now.APIEtcd, written) {
 		n.APIEtcd = now.APIEtcd
 	}
 	if pc.joins(n.Node) {
@@ -268,17 +270,4 @@ func (pc planComparison) retoldCerts(n nodeops.NodeFacts, now []nodeops.CertFact
 		c.NotBefore, c.NotAfter, c.Usages, c.KeyMatches, c.ChainOK, c.Error = then.NotBefore, then.NotAfter, then.Usages, then.KeyMatches, then.ChainOK, then.Error
 	}
 	return now
-}
-
-// wroteEnv returns what a run has written into the env file of a node; joined is the initial
-// cluster that a rejoin was given.
-func wroteEnv(in *planning.Input, node, joined string) map[string]string {
-	switch in.Request.Procedure {
-	case nodeops.ProcedureRejoin:
-		return in.Node(node).Env.Joining(joined)
-	case nodeops.ProcedureReaddress:
-		return in.Node(node).Env.Readdressed(in.Moves())
-	default:
-		return in.RestoreEnv(node)
-	}
 }

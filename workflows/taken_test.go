@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/internal/pemcert"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/rollback"
 )
 
 // text is a text somewhere in data that came as JSON.
@@ -176,7 +177,7 @@ func TestTakenOverHalfWay(t *testing.T) {
 		n.Data, n.WAL = nodeops.DirFacts{Path: n.Data.Path}, nodeops.DirFacts{Path: n.WAL.Path}
 		n.Service = nodeops.ServiceFacts{Name: n.Service.Name, State: nodeops.ServiceStopped, Held: true, HeldByUs: true}
 		n.Env.SHA256, n.Env.Values = "written", maps.Clone(n.Env.Values)
-		maps.Copy(n.Env.Values, wroteEnv(in, "master-2", "etcd1=https://10.0.0.1:2380"))
+		maps.Copy(n.Env.Values, rollback.WroteEnv(in, "master-2", "etcd1=https://10.0.0.1:2380"))
 		now.Nodes[2] = nodeops.NodeFacts{Node: "master-3", Address: n.Address, ErrorKind: "unreachable"}
 		now.Nodes[2].Address = f.Nodes[2].Address
 		if odd := (planComparison{in: in}).unlike(now, []string{"master-3"}); !odd.Zero() {

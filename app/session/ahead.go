@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"github.com/novatui/novatui/app/backend"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/restore"
 )
 
 // aheadRun is a run that was begun while its plan is still being read.
@@ -19,10 +19,10 @@ type aheadRun struct {
 // BeginAhead begins what a plan does first and what costs nothing. The run waits then for its Approve.
 func (s *Session) BeginAhead(ctx context.Context, plan engine.Plan, approval engine.Approval) (*engine.Run, error) {
 	o := s.options(plan, approval)
-	o.Ahead = workflows.Ahead(plan)
+	o.Ahead = restore.Ahead(plan)
 	o.Replan = func() (engine.Plan, error) {
 		fresh, err := s.replanIfContended(ctx, plan, approval.Overrides)
-		if err == nil && workflows.Ahead(fresh) != o.Ahead { // Another run of this plan has staged its files.
+		if err == nil && restore.Ahead(fresh) != o.Ahead { // Another run of this plan has staged its files.
 			err = engine.ErrPlanStale
 		}
 		return fresh, err
@@ -42,7 +42,7 @@ func (s *Session) Approve(ctx context.Context, run *engine.Run, plan engine.Plan
 
 // Prepares implements backend.Preparer. Where a phrase has to be typed first, nothing begins before.
 func (d *Desk) Prepares(p engine.Plan) bool {
-	if workflows.Ahead(p) == "" || len(p.Blocked()) > 0 {
+	if restore.Ahead(p) == "" || len(p.Blocked()) > 0 {
 		return false
 	}
 	d.mu.Lock()

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/loss"
 )
 
 // Record returns a diagnosis as a bundle without secrets. Unless the cluster is healthy, it also reads from the nodes
@@ -58,7 +59,7 @@ func (s site) readForPlans(ctx context.Context, f etcdops.Facts, v etcdops.Verdi
 		}
 	}
 	p.Copies = f.Copies
-	source := workflows.FindRecommendedSnapshot(f, v)
+	source := loss.FindRecommendedSnapshot(f, v)
 	if source.Path == "" || v.Quorum.Holds && v.Recommended.Snapshot == "" {
 		return p
 	}

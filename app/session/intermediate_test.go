@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/planning"
 )
 
@@ -18,14 +17,14 @@ func TestOnlyIntermediateFilesAreDeleted(t *testing.T) {
 		snapshot, archive = "rescued_prod_2026-01-01_000000_41.db", "master_files_rescued_prod_2026-01-01_000000_41_m1.tar.gz"
 		report, neighbour = "rescued_prod_2026-01-01_000000_41.tsv", "master_files_rescued_prod_2026-01-01_000000_413_m1.tar.gz"
 	)
-	claim := func(d StateDir, path string, rescue *workflows.Rescue) error {
+	claim := func(d StateDir, path string, rescue *planning.Rescue) error {
 		return d.claimSource(planning.Request{Snapshots: []planning.SnapshotRef{{Node: etcdops.LocalNode, Path: path}}, Rescue: rescue})
 	}
 	expire := func(after time.Duration) func(StateDir, string) error {
 		return func(d StateDir, _ string) error { return d.expireIntermediates(time.Now().Add(after)) }
 	}
 	events := map[string]func(d StateDir, path string) error{
-		"planned":     func(d StateDir, path string) error { return claim(d, path, &workflows.Rescue{}) },
+		"planned":     func(d StateDir, path string) error { return claim(d, path, &planning.Rescue{}) },
 		"named":       func(d StateDir, path string) error { return claim(d, path, nil) },
 		"overwritten": func(_ StateDir, path string) error { return os.WriteFile(path, []byte("a backup"), 0o600) },
 		"discarded":   StateDir.DiscardIntermediate,

@@ -22,7 +22,7 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
-	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
 )
@@ -188,7 +188,7 @@ func (p *prober) isLocal(ctx context.Context, ref planning.SnapshotRef) (bool, e
 func (p *prober) chooseLocalFile(ctx context.Context, given string) (string, error) {
 	path, info, err := resolveLocal(given)
 	if err != nil {
-		return "", fmt.Errorf("%w: %w", workflows.ErrRequest, File{Path: given}.said(err))
+		return "", fmt.Errorf("%w: %w", draft.ErrRequest, File{Path: given}.said(err))
 	}
 	if !info.IsDir() {
 		return path, nil
@@ -199,7 +199,7 @@ func (p *prober) chooseLocalFile(ctx context.Context, given string) (string, err
 	}
 	path, err = p.collector.ChooseLocalSnapshot(ctx, f, path)
 	if errors.As(err, new(msg.Error)) {
-		err = fmt.Errorf("%w: %w", workflows.ErrRequest, err)
+		err = fmt.Errorf("%w: %w", draft.ErrRequest, err)
 	}
 	return path, err
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/restore"
 )
 
 // OnNode runs novatui itself on a node.
@@ -84,7 +84,7 @@ func (s *Session) WhyNotStaging(f etcdops.Facts) msg.Msg {
 		}
 		f.Config.Environment = now.Environment
 	}
-	return workflows.WhyNotStaging(f)
+	return restore.WhyNotStaging(f)
 }
 
 // SinceBefore compares what the cluster serves with the snapshot that the run of a tag has taken before it changed

@@ -20,6 +20,7 @@ import (
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/loss"
 	"github.com/novatui/novatui/workflows/planning"
 )
 
@@ -100,21 +101,21 @@ type dataPlanner struct {
 
 func (p dataPlanner) choose(ctx context.Context) (Planned, error) {
 	sources, isAsked := p.listSources(ctx), p.r.Recovery != ""
-	discards := p.r.SourceOnly || workflows.DiscardsLaterWrites(p.r.Request.Overrides, p.plain.Cluster)
+	discards := p.r.SourceOnly || loss.DiscardsLaterWrites(p.r.Request.Overrides, p.plain.Cluster)
 	switch {
 	case sources.Named.Path == "", !isAsked && (!sources.MayHaveLaterWrites() || isFinallyBlocked(p.plain) && !p.plain.Manual):
 		return Planned{Plan: p.plain}, nil
 	case !isAsked && discards:
 		return p.planSource(ctx, msg.M("guard.newer-data-exists.discarded"))
 	}
-	if err := workflows.CheckDiscardPhrase(p.r.Request.Overrides, p.plain.Cluster); err != nil {
+	if err := loss.CheckDiscardPhrase(p.r.Request.Overrides, p.plain.Cluster); err != nil {
 		return Planned{}, err
 	}
 	return p.recoverFrom(ctx, sources, discards)
 }
 
 // recoverFrom reads the later writes, once the source itself is accepted. With discards it only replays onto that.
-func (p dataPlanner) recoverFrom(ctx context.Context, sources workflows.Sources, discards bool) (Planned, error) {
+func (p dataPlanner) recoverFrom(ctx context.Context, sources loss.Sources, discards bool) (Planned, error) {
 	isAsked := p.r.Recovery != ""
 	if blocked := p.listSourceBlocks(); len(blocked) > 0 {
 		switch {
@@ -144,7 +145,7 @@ func (p dataPlanner) recoverFrom(ctx context.Context, sources workflows.Sources,
 
 // listSources adds what only this machine knows of a rebuild's backup: its WAL archive, and a later snapshot that has no
 // archives of the nodes.
-func (p dataPlanner) listSources(ctx context.Context) workflows.Sources {
+func (p dataPlanner) listSources(ctx context.Context) loss.Sources {
 	sources := workflows.ListSources(p.opened)
 	if p.opened.Request.Procedure != nodeops.ProcedureRebuild || sources.Named.Path == "" {
 		return sources
@@ -191,7 +192,7 @@ func (p dataPlanner) planSource(ctx context.Context, unkept msg.Msg) (Planned, e
 }
 
 // planNewest plans with the newest state, which may be that of the source itself.
-func (p dataPlanner) planNewest(ctx context.Context, sources workflows.Sources) (Planned, error) {
+func (p dataPlanner) planNewest(ctx context.Context, sources loss.Sources) (Planned, error) {
 	var found rollforward.Newest
 	result, err := p.makeSnapshot(ctx, func(ctx context.Context, job rollforward.Request) (_ rollforward.Result, err error) {
 		found, err = rollforward.FindNewest(ctx, job, sources)

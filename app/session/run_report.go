@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/report"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 // reporter looks at the cluster after a run, and writes the run's report.
@@ -51,7 +52,7 @@ func (r reporter) writeReport(ctx context.Context, id string, attended bool) (re
 		return report.Report{}, err //nolint:wrapcheck // it names what cannot be read
 	}
 	look := r.diagnose
-	if verified := state.Step(workflows.ProveStep); verified.Status == engine.StatusDone {
+	if verified := state.Step(verify.StepID); verified.Status == engine.StatusDone {
 		look = func(ctx context.Context) (etcdops.Facts, etcdops.Verdict, error) {
 			return r.prober.diagnoseSince(ctx, verified.Started)
 		}

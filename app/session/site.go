@@ -12,14 +12,14 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/ssh"
-	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 )
 
 // site is the session as a procedure meets it (workflows.Site).
 type site struct{ *Session }
 
-var _ workflows.Site = site{}
+var _ draft.Site = site{}
 
 // Collect asks etcd everywhere, and the given nodes for everything; the first
 // time, and with nodes nil, all of them.
@@ -75,7 +75,7 @@ func (s site) Inspect(ctx context.Context, f etcdops.Facts, node, path string, k
 	}
 	h, err := f.Host(node)
 	if err != nil {
-		return nodeops.Snapshot{}, fmt.Errorf("%w: %w", workflows.ErrRequest, err)
+		return nodeops.Snapshot{}, fmt.Errorf("%w: %w", draft.ErrRequest, err)
 	}
 	conn, err := s.Conn(ctx, node)
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/restore"
 )
 
 // repairOptions are those of a command that is plan and apply in one.
@@ -113,7 +114,7 @@ func (o *repairOptions) beginRun(ctx context.Context, pl planner, shown engine.P
 	if err := o.showPlan(shown, approval); err != nil {
 		return nil, plan, err
 	}
-	if o.mayAsk() && shown.Destroys() && workflows.Ahead(shown) != "" {
+	if o.mayAsk() && shown.Destroys() && restore.Ahead(shown) != "" {
 		run, err = r.BeginStaged(ctx, pl.s, shown, approval)
 	} else {
 		if err := o.confirmPlan(ctx, shown, &approval); err != nil {

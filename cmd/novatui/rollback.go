@@ -14,8 +14,8 @@ import (
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/app/session/runner"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/rollback"
 )
 
 func newRollback(term *terminal, sessions *connector, runs runStore) *cobra.Command {
@@ -151,8 +151,8 @@ func (o *runOptions) openUndoable(ctx context.Context, id string, approval engin
 // askRollback shows the plan and its costs on a terminal, and asks once for what a script gives as flags.
 func (o *runOptions) askRollback(ctx context.Context, plan engine.Plan, approval *engine.Approval) error {
 	r, shown := o.term.runner(), plan
-	costs := slices.DeleteFunc(runner.FindBlocking(plan, approval.Overrides), func(g engine.Finding) bool { return !workflows.IsRollbackCost(g) })
-	shown.Guards = slices.DeleteFunc(slices.Clone(plan.Guards), workflows.IsRollbackCost)
+	costs := slices.DeleteFunc(runner.FindBlocking(plan, approval.Overrides), func(g engine.Finding) bool { return !rollback.IsRollbackCost(g) })
+	shown.Guards = slices.DeleteFunc(slices.Clone(plan.Guards), rollback.IsRollbackCost)
 	if err := r.AskOverrides(ctx, shown, approval); err != nil {
 		return err
 	}

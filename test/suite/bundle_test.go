@@ -22,8 +22,8 @@ import (
 	"github.com/novatui/novatui/test/suite"
 	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/test/testkit/labtest"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/loss"
 )
 
 // TestBundleGivesTheLiveDiagnosis saves a bundle of each fault of the lab. The ci tier has three of them.
@@ -113,7 +113,7 @@ func checkOfflinePlan(t *testing.T, b *bundle.Bundle) {
 	}
 	request := backend.PlanRequest{Procedure: r.Procedure, Nodes: r.Nodes}
 	if r.Procedure == nodeops.ProcedureRestore {
-		source := workflows.FindRecommendedSnapshot(b.Facts, verdict)
+		source := loss.FindRecommendedSnapshot(b.Facts, verdict)
 		request.SnapshotNode, request.Snapshot = source.Node, source.Path
 	}
 	desk := session.NewOfflineDesk(b)

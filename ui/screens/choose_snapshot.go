@@ -18,6 +18,7 @@ import (
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/loss"
 )
 
 // PickFile asks the root model for the file picker, which is in a package above this one.
@@ -73,7 +74,7 @@ func (c *Choose) takeSnapshots(m snapshotsListed) tea.Cmd {
 	}
 	c.snapDone, c.snapErr, c.snapshots = true, m.err, m.files
 	nodeops.SortSnapshots(c.snapshots)
-	c.snapAt = workflows.FindDefaultSource(c.snapshots, c.s.Verdict)
+	c.snapAt = loss.FindDefaultSource(c.snapshots, c.s.Verdict)
 	waiting := c.enterWhenListed
 	c.enterWhenListed = false
 	if a, ok := c.current(); ok && waiting && a.needsSnapshot() {
@@ -88,7 +89,7 @@ func (c *Choose) isRecommendedSnapshot(f nodeops.Snapshot) bool {
 
 // findDefaultSnapshot returns the recommended snapshot, or else the first usable one that the diagnosis has seen.
 func (c *Choose) findDefaultSnapshot() (nodeops.Snapshot, bool) {
-	source := workflows.FindRecommendedSnapshot(c.s.Facts, c.s.Verdict)
+	source := loss.FindRecommendedSnapshot(c.s.Facts, c.s.Verdict)
 	return source, source.Path != ""
 }
 

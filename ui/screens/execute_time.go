@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 // silentFor is how long somebody must have been silent, while being asked every
@@ -65,7 +66,7 @@ func (e *Execute) away() msg.Msg {
 func (e *Execute) lacking() msg.Msg {
 	proving := false
 	for _, a := range e.progress.active {
-		proving = proving || strings.HasPrefix(a.step, workflows.ProveStep)
+		proving = proving || strings.HasPrefix(a.step, verify.StepID)
 	}
 	if !proving || e.liveAt.IsZero() {
 		return msg.Msg{}

@@ -6,8 +6,8 @@ import (
 	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/theme"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/rollback"
 )
 
 // guardLines lists findings: what blocks first, then warnings, then the rest.
@@ -43,7 +43,7 @@ func guardLine(p widget.Painter, f engine.Finding, facts bool, w int) []string {
 	word, prompt := p.P.Or("ui.guard."+string(f.Result), string(f.Result)), "ui.guard.override"
 	if planterms.NeedsConsent(f) {
 		word, prompt = p.P.T("ui.guard.warn"), "recovery.guard.accept"
-	} else if workflows.IsRollbackCost(f) {
+	} else if rollback.IsRollbackCost(f) {
 		prompt = "ui.guard.rollback-cost"
 	}
 	lead := p.T.Status(l.mark, l.token, word)

@@ -13,8 +13,8 @@ import (
 	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/theme"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/report"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 // reportView draws the result of a run: its outcome, what is left to do, and the sections of its report.
@@ -167,13 +167,13 @@ func (v reportView) renderSections(w int) []string {
 		render("ui.report.section.files", true, v.listFiles(inner)), render("ui.report.section.cleanup", true, v.listCleanup(inner)))
 }
 
-func styleResult(result workflows.ProofResult) (theme.Mark, theme.Token) {
+func styleResult(result verify.ProofResult) (theme.Mark, theme.Token) {
 	switch result {
-	case workflows.Proved:
+	case verify.Proved:
 		return theme.Done, theme.Good
-	case workflows.Disproved:
+	case verify.Disproved:
 		return theme.Fail, theme.Bad
-	case workflows.Unproved:
+	case verify.Unproved:
 	}
 	return theme.Unknown, theme.Warn
 }
@@ -183,7 +183,7 @@ func (v reportView) listChecks(w int) []string {
 	for _, p := range v.report.Proofs {
 		mark, token := styleResult(p.Result)
 		line := v.T.S(token, v.T.Glyph(mark)) + " " + v.P.S(p.Title)
-		if p.Result != workflows.Proved {
+		if p.Result != verify.Proved {
 			line += "  " + v.T.S(token, v.P.T("ui.proof."+string(p.Result)))
 		}
 		lines = append(lines, text.Cut(line+v.T.S(theme.Dim, "  "+v.P.S(p.Detail)), w))

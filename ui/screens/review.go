@@ -17,6 +17,7 @@ import (
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/rollback"
 )
 
 // Review shows a plan before anything happens: every stage with its exact
@@ -244,7 +245,7 @@ func (r *Review) confirm() tea.Cmd {
 		return nil
 	}
 	var fields []overlay.Field
-	phrased := slices.DeleteFunc(slices.Clone(soft), workflows.IsRollbackCost)
+	phrased := slices.DeleteFunc(slices.Clone(soft), rollback.IsRollbackCost)
 	for i, label := range planterms.LabelOverrides(phrased) {
 		fields = append(fields, overlay.Field{Label: label, Want: phrased[i].Override})
 	}
@@ -272,7 +273,7 @@ func (r *Review) confirm() tea.Cmd {
 
 // needsName reports whether the confirmation asks for the cluster's name.
 func (r *Review) needsName() bool {
-	return r.plan.Destroys() || slices.ContainsFunc(r.plan.Guards, workflows.IsRollbackCost)
+	return r.plan.Destroys() || slices.ContainsFunc(r.plan.Guards, rollback.IsRollbackCost)
 }
 
 func (r *Review) start(a engine.Approval) tea.Cmd {

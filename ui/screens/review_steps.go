@@ -11,8 +11,8 @@ import (
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/theme"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/restore"
 )
 
 const (
@@ -92,7 +92,7 @@ func (v planView) renderNoReturn(w int) string {
 // renderCells returns a mark under each node on which the i-th step runs, as the Run screen has it.
 func (v planView) renderCells(i int, columns []string) string {
 	mark := v.T.S(theme.Dim, "○")
-	ahead := workflows.Ahead(v.Plan)
+	ahead := restore.Ahead(v.Plan)
 	if i <= slices.IndexFunc(v.Plan.Stages, func(s engine.Stage) bool { return s.ID == ahead }) {
 		switch {
 		case v.ahead.under:

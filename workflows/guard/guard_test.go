@@ -53,7 +53,7 @@ func TestGuards(t *testing.T) {
 
 func TestEveryGuardHasRow(t *testing.T) {
 	// The rows of their exported callers test these two.
-	guardtest.CheckComplete(t, guardtest.ListCovered(table), "requireReachable", "requireSurvivor")
+	guardtest.CheckComplete(t, []string{"."}, guardtest.ListCovered(table), "requireReachable", "requireSurvivor")
 }
 
 // TestGoneNeedsItsOwnPhrase: the default phrase would not make the operator name the machine.

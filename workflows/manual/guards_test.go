@@ -253,7 +253,7 @@ var table = []guardtest.Row[cluster]{
 func TestGuards(t *testing.T) {
 	guardtest.Run(t, table, func() *cluster { return new(cluster) }, func(c *cluster, r guard.Rule) guard.Result { return r.Evaluate(c.Facts, c.Verdict) })
 	// checkBareReset never passes, and so cannot have a row.
-	guardtest.CheckComplete(t, guardtest.ListCovered(table), "newRule", "checkBareReset")
+	guardtest.CheckComplete(t, []string{"."}, guardtest.ListCovered(table), "newRule", "checkBareReset")
 	c := newCluster(k3s, salvage)
 	c.node(2).Distro.Tombstone = "tombstone"
 	if got := c.evaluate(t, "bare-reset"); got.Status != engine.Block {

@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 // Build states what a run did, from its plan and journal, and what holds
@@ -84,7 +85,7 @@ func (r *Report) judge(plan workflows.Opened, state engine.State, after Look) {
 	}
 	switch {
 	case state.Outcome == engine.OutcomeDone:
-		r.LookedAt = state.Step(workflows.ProveStep).Ended
+		r.LookedAt = state.Step(verify.StepID).Ended
 		r.Summary.Proofs = workflows.Proofs(state.Values)
 	case after.Known && plan.Undoes == "":
 		r.Summary.Proofs = plan.Judge(after.Facts, after.Verdict)
@@ -92,8 +93,8 @@ func (r *Report) judge(plan workflows.Opened, state engine.State, after Look) {
 }
 
 // allProved reports whether every claim was proved.
-func allProved(proofs []workflows.Proof) bool {
-	return len(proofs) > 0 && !slices.ContainsFunc(proofs, func(p workflows.Proof) bool { return p.Result != workflows.Proved })
+func allProved(proofs []verify.Proof) bool {
+	return len(proofs) > 0 && !slices.ContainsFunc(proofs, func(p verify.Proof) bool { return p.Result != verify.Proved })
 }
 
 // timeline fills in the steps and what they changed, and reports whether one
@@ -153,7 +154,7 @@ func (r *Report) headline() msg.Msg {
 	}
 	missing := []msg.Msg{}
 	for _, p := range proofs {
-		if p.Result != workflows.Proved {
+		if p.Result != verify.Proved {
 			missing = append(missing, p.Title)
 		}
 	}
@@ -271,7 +272,7 @@ func afterDone(dir string, plan workflows.Opened, after Look, file GoneFile) []m
 	)
 }
 
-func afterRescue(r *workflows.Rescue) []msg.Msg {
+func afterRescue(r *planning.Rescue) []msg.Msg {
 	if r == nil || len(r.ListDoubts()) == 0 {
 		return nil
 	}

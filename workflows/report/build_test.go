@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 // TestReportDoesNotCallADegradedClusterHealthy: a run that proved what it was
@@ -241,7 +242,7 @@ func TestRecommendedTodoBeginsWithTheFix(t *testing.T) {
 
 func TestSilencedMemberIsNoPassedCheck(t *testing.T) {
 	var r Report
-	r.Summary.Proofs = []workflows.Proof{{Title: msg.M("proof.rollback.silenced", "names", []string{"etcd1"}), Result: workflows.Proved}}
+	r.Summary.Proofs = []verify.Proof{{Title: msg.M("proof.rollback.silenced", "names", []string{"etcd1"}), Result: verify.Proved}}
 	r.moveSilencedToStory()
 	if len(r.Summary.Proofs) != 0 || len(r.Summary.Happened) != 1 || !strings.HasPrefix(msg.New("en").S(r.Summary.Happened[0]), "etcd1 responded") {
 		t.Errorf("%+v", r.Summary)

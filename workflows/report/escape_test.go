@@ -14,8 +14,8 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/dataloss"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 // hostile are pieces of which a node's text may be made up.
@@ -129,7 +129,7 @@ func reportOf(say func() string) Report {
 		Loss: dataloss.Statement{Bounds: dataloss.Bounds{Kind: dataloss.None}, Reason: m(), Details: []msg.Msg{m()}},
 		Summary: Summary{
 			Headline: m(), Happened: []msg.Msg{m(), m()}, Lost: []msg.Msg{m()},
-			Proofs:  []workflows.Proof{{Title: m(), Detail: m(), Result: workflows.ProofResult(say()), Evidence: []msg.Msg{m()}}},
+			Proofs:  []verify.Proof{{Title: m(), Detail: m(), Result: verify.ProofResult(say()), Evidence: []msg.Msg{m()}}},
 			Changes: []Change{{Node: say(), Text: m()}, {Text: m()}}, Todo: []Todo{{Text: m()}},
 			Files: []File{{Title: m(), Node: say(), Path: say()}}, Cleanup: []Cleanup{{Node: say(), Line: say()}},
 		},

@@ -12,8 +12,8 @@ import (
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/internal/text/pernode"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 // Markdown is the report in one language.
@@ -118,7 +118,7 @@ func (r Report) failure(pr *msg.Printer) string {
 	return pr.S(r.Why)
 }
 
-func writeProof(b *strings.Builder, p workflows.Proof, pr *msg.Printer) {
+func writeProof(b *strings.Builder, p verify.Proof, pr *msg.Printer) {
 	claim := md(pr.S(p.Title))
 	if !p.Detail.Zero() {
 		claim += ": " + md(pr.S(p.Detail))

@@ -8,13 +8,14 @@ import (
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/postrestore"
 )
 
 // maxNamedWorkers bounds the names in a sentence: a cluster may have thousands.
 const maxNamedWorkers = 20
 
 // followUpTodo returns what Kubernetes needs after a restore. flags name the cluster on a command line.
-func followUpTodo(left workflows.FollowUp, flags string) []Todo {
+func followUpTodo(left postrestore.FollowUp, flags string) []Todo {
 	var todo []Todo
 	command := strings.TrimSpace("novatui plan " + string(nodeops.ProcedurePostRestore) + " " + flags)
 	if left.Offered {

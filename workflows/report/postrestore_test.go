@@ -9,10 +9,11 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/postrestore"
 )
 
 func TestFollowUpTodo(t *testing.T) {
-	left := workflows.FollowUp{Offered: true, Kubelets: []string{"m1"}, Stale: []string{"a", "b"}}
+	left := postrestore.FollowUp{Offered: true, Kubelets: []string{"m1"}, Stale: []string{"a", "b"}}
 	for i := range maxNamedWorkers + 3 {
 		left.Workers = append(left.Workers, fmt.Sprint("w", i))
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 // Schema is the version of report.json, which report.md is made from.
@@ -79,14 +80,14 @@ type Summary struct {
 	Proved bool `json:"Proved"`
 	// StillDown names members that are not healthy and that the run was not
 	// about; with any, Proved does not mean that the cluster is healthy.
-	StillDown []string          `json:"StillDown"`
-	Headline  msg.Msg           `json:"Headline"`
-	Proofs    []workflows.Proof `json:"Proofs"`
-	Changes   []Change          `json:"Changes"`
-	Lost      []msg.Msg         `json:"Lost"` // empty: nothing
-	Todo      []Todo            `json:"Todo"`
-	Files     []File            `json:"Files"`
-	Cleanup   []Cleanup         `json:"Cleanup"`
+	StillDown []string       `json:"StillDown"`
+	Headline  msg.Msg        `json:"Headline"`
+	Proofs    []verify.Proof `json:"Proofs"`
+	Changes   []Change       `json:"Changes"`
+	Lost      []msg.Msg      `json:"Lost"` // empty: nothing
+	Todo      []Todo         `json:"Todo"`
+	Files     []File         `json:"Files"`
+	Cleanup   []Cleanup      `json:"Cleanup"`
 	// Loss is Report.Loss, for the wizard.
 	Loss dataloss.Statement `json:"-"`
 	// Kubernetes says what was seen of the control plane after the run. Proved is about etcd alone.

@@ -6,6 +6,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 // rolledBack says of a rollback what the run itself proved: that everything is as
@@ -29,7 +30,7 @@ func (r *Report) rolledBack(plan workflows.Opened, after Look) {
 // moveSilencedToStory takes the members that no longer respond out of the passed checks. A rollback records them among
 // its proofs, but they are what it has cost.
 func (r *Report) moveSilencedToStory() {
-	at := slices.IndexFunc(r.Summary.Proofs, func(p workflows.Proof) bool { return p.Title.ID == "proof.rollback.silenced" })
+	at := slices.IndexFunc(r.Summary.Proofs, func(p verify.Proof) bool { return p.Title.ID == "proof.rollback.silenced" })
 	if at < 0 {
 		return
 	}

@@ -13,9 +13,9 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 // writer prints a plan as a shell script: the steps on top, one a line; then
@@ -184,7 +184,7 @@ func (s *writer) formatBody(step engine.Step) []string {
 	case planning.StepPromote:
 		return []string{"members=$(" + via + " member list --command-timeout=30s)", "learner=$(learner_id)",
 			`if [ -n "$learner" ]; then insist 900 ` + via + ` member promote "$learner"; fi`}
-	case workflows.ProveStep:
+	case verify.StepID:
 		return s.formatProof(step.Node)
 	case planning.StepAddress, planning.StepAPIEtcd, planning.StepAPIOff, planning.StepAside, planning.StepCompact,
 		planning.StepDefrag, planning.StepKube, planning.StepPlace, planning.StepReloadAPI, planning.StepStart, planning.StepTestWrite:

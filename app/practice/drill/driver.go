@@ -16,9 +16,9 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/restore"
 	"github.com/novatui/novatui/workflows/stepkit"
 )
 
@@ -193,7 +193,7 @@ func (d Driver) beginRollback(ctx context.Context, own *session.Session, prepare
 		return nil, plan, d.ExplainRollbackError(err)
 	}
 	// The writes are decided on below, once they have been shown.
-	blocked := slices.DeleteFunc(runner.FindBlocking(plan, nil), func(g engine.Finding) bool { return g.ID == workflows.WritesGuard })
+	blocked := slices.DeleteFunc(runner.FindBlocking(plan, nil), func(g engine.Finding) bool { return g.ID == restore.WritesGuard })
 	if len(blocked) > 0 {
 		return nil, plan, d.Refuse("undo", blocked)
 	}
@@ -259,7 +259,7 @@ func (d Driver) approveRollback(ctx context.Context, own *session.Session, f etc
 			return approval, fmt.Errorf("%w: %w", clierr.ErrReported, err)
 		}
 	}
-	approval.Overrides = map[string]string{workflows.WritesGuard: stepkit.OverridePhrase(workflows.WritesGuard, rollback.Cluster)}
+	approval.Overrides = map[string]string{restore.WritesGuard: stepkit.OverridePhrase(restore.WritesGuard, rollback.Cluster)}
 	return approval, nil
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // Document is the output of -o json.
@@ -27,17 +27,17 @@ type Document struct {
 	History   int    `json:"history,omitempty"`
 	Newest    string `json:"newest,omitempty"`
 
-	Method    rollforward.Method   `json:"method"`
-	Base      string               `json:"base,omitempty"`
-	Path      string               `json:"path"`
-	Revision  int64                `json:"revision"`
-	Keys      int64                `json:"keys"`
-	AsOf      time.Time            `json:"as_of,omitzero"`
-	Notes     []string             `json:"notes"`
-	Loss      Loss                 `json:"loss"`
-	Rescue    *workflows.Rescue    `json:"rescue,omitempty"`
-	Discarded *workflows.Discarded `json:"discarded,omitempty"`
-	Restore   Restore              `json:"restore"`
+	Method    rollforward.Method  `json:"method"`
+	Base      string              `json:"base,omitempty"`
+	Path      string              `json:"path"`
+	Revision  int64               `json:"revision"`
+	Keys      int64               `json:"keys"`
+	AsOf      time.Time           `json:"as_of,omitzero"`
+	Notes     []string            `json:"notes"`
+	Loss      Loss                `json:"loss"`
+	Rescue    *planning.Rescue    `json:"rescue,omitempty"`
+	Discarded *planning.Discarded `json:"discarded,omitempty"`
+	Restore   Restore             `json:"restore"`
 }
 
 // Input is a rollforward.Input.

@@ -10,19 +10,19 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/objects"
-	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // maxDiscarded bounds each list of objects in a plan.
 const maxDiscarded = 200
 
 // findDiscarded returns what a restore of the snapshot at path gives up. withKeys adds the keys that are not Kubernetes'.
-func findDiscarded(end newest, path string, withKeys bool) (*workflows.Discarded, error) {
+func findDiscarded(end newest, path string, withKeys bool) (*planning.Discarded, error) {
 	from, fromErr := etcddb.ReadIndex(end.path)
 	to, toErr := etcddb.ReadIndex(path)
 	switch err := errors.Join(fromErr, toErr); {
 	case errors.Is(err, etcddb.ErrTooLarge):
-		return &workflows.Discarded{Revision: end.Revision, Uncompared: true}, nil
+		return &planning.Discarded{Revision: end.Revision, Uncompared: true}, nil
 	case err != nil:
 		return nil, fmt.Errorf("comparing with the end of the WALs: %w", err)
 	}
@@ -31,7 +31,7 @@ func findDiscarded(end newest, path string, withKeys bool) (*workflows.Discarded
 		addPlainKeys(&d, listPlainKeys(from), listPlainKeys(to))
 	}
 	first := func(all []kubeobject.Object) []kubeobject.Object { return all[:min(len(all), maxDiscarded)] }
-	return &workflows.Discarded{
+	return &planning.Discarded{
 		Revision: end.Revision, Counts: d.Count(),
 		Named: objects.Difference{Removed: first(d.Removed), Changed: first(d.Changed), Added: first(d.Added)},
 	}, nil

@@ -17,8 +17,8 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/loss"
 	"github.com/novatui/novatui/workflows/planning"
 )
 
@@ -44,7 +44,7 @@ type method func(context.Context, Request) (Result, error)
 
 // FindNewest tries one method after another, until no file shows a later write. Sources with checksums come before the
 // pages of corrupt databases. It ignores the request's Snapshot and Until.
-func FindNewest(ctx context.Context, r Request, from workflows.Sources) (Newest, error) {
+func FindNewest(ctx context.Context, r Request, from loss.Sources) (Newest, error) {
 	s := &search{Request: r, named: from.Named}
 	for _, a := range []struct {
 		isWorthTrying bool
@@ -166,7 +166,7 @@ func adoptBase(ctx context.Context, r Request) (result Result, err error) {
 	}
 	// No WAL was read to its end, so a corrupt database may still have more.
 	result = Result{Revision: base.Revision, Replay: planning.Replay{BaseRevision: base.Revision}, fallsShort: true}
-	result.Caveats = workflows.Caveats{Checked: true, Doubt: msg.M("recover.not-continued", "name", formatSource(r.Snapshot))}
+	result.Caveats = planning.Caveats{Checked: true, Doubt: msg.M("recover.not-continued", "name", formatSource(r.Snapshot))}
 	result.Path = filepath.Join(r.Dir, fmt.Sprintf("replayed_%s_%s_%d.db", r.Name, time.Now().UTC().Format("2006-01-02_150405"), base.Revision))
 	asOf := cmp.Or(base.Kubernetes.AsOf, r.Snapshot.Modified)
 	if err := errors.Join(os.Chtimes(part, asOf, asOf), os.Rename(part, result.Path)); err != nil {

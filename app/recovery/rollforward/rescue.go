@@ -17,7 +17,6 @@ import (
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/planning"
 )
 
@@ -139,8 +138,8 @@ func (j *rescueJob) keep(made rescued, readAt time.Time) (result Result, err err
 // maxNamed is how many objects a plan names.
 const maxNamed = 20
 
-func summarize(r rescue.Report, path string) *workflows.Rescue {
-	summary := &workflows.Rescue{
+func summarize(r rescue.Report, path string) *planning.Rescue {
+	summary := &planning.Rescue{
 		Exact: r.Count(rescue.Exact), Unverified: r.Count(rescue.Unverified), MayBeOlder: r.Count(rescue.MayBeOlder),
 		MayBeDeleted: r.Count(rescue.MayBeDeleted), Lost: r.Count(rescue.Lost),
 		LostRevisions: r.CountLostRevisions(), LostRanges: len(r.LostRanges), AuthUncertain: r.AuthUncertain, Report: path,

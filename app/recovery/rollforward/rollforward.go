@@ -22,7 +22,6 @@ import (
 	"github.com/novatui/novatui/etcdops/data/raftlog"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/planning"
 )
 
@@ -50,10 +49,10 @@ type Request struct {
 type Result struct {
 	Path     string
 	Replay   planning.Replay
-	Caveats  workflows.Caveats
+	Caveats  planning.Caveats
 	Revision int64
 	// Rescue is set only by Rescue.
-	Rescue *workflows.Rescue
+	Rescue *planning.Rescue
 	// Notes say what was read, what was reached, and what was not. They are also set beside an error.
 	Notes []msg.Msg
 	// fallsShort means that a source has later writes, which another method may reach.

@@ -13,7 +13,6 @@ import (
 
 	"github.com/novatui/novatui/app/recovery/replay"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/planning"
 )
 
@@ -37,7 +36,7 @@ func markSummary(file io.ReaderAt, databaseBytes int64) ([]byte, error) {
 }
 
 // writeSummary adds the summary to a snapshot, unless that is exact.
-func writeSummary(snapshot string, summary workflows.Rescue) error {
+func writeSummary(snapshot string, summary planning.Rescue) error {
 	if len(summary.ListDoubts()) == 0 {
 		return nil
 	}

@@ -14,10 +14,10 @@ import (
 	"github.com/novatui/novatui/app/recovery/replay"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/test/testkit"
-	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
-func recall(t *testing.T, path string) *workflows.Rescue {
+func recall(t *testing.T, path string) *planning.Rescue {
 	t.Helper()
 	got, err := RecallRescue(Result{Path: path}.BuildRequest(nil, nil))
 	testkit.Must(t, err)
@@ -26,7 +26,7 @@ func recall(t *testing.T, path string) *workflows.Rescue {
 
 func TestOnlyAnInexactRescueIsRecalled(t *testing.T) {
 	keys := slices.Repeat([]string{shortenKey(strings.Repeat("<", 1000))}, maxNamed)
-	for name, made := range map[string]workflows.Rescue{"exact": {Exact: 5, Complete: true}, "inexact": {Exact: 5, Lost: 1, Complete: true, Keys: keys}} {
+	for name, made := range map[string]planning.Rescue{"exact": {Exact: 5, Complete: true}, "inexact": {Exact: 5, Lost: 1, Complete: true, Keys: keys}} {
 		dir := t.TempDir()
 		empty, path := filepath.Join(dir, "empty"), filepath.Join(dir, "rescued.db")
 		testkit.Must(t, os.WriteFile(empty, nil, 0o600))
@@ -34,9 +34,9 @@ func TestOnlyAnInexactRescueIsRecalled(t *testing.T) {
 		testkit.Must(t, writeSummary(path, made))
 		moved := filepath.Join(t.TempDir(), "moved.db")
 		testkit.Must(t, os.Rename(path, moved))
-		var want *workflows.Rescue
+		var want *planning.Rescue
 		if name == "inexact" {
-			want = &workflows.Rescue{Exact: 5, Lost: 1, Keys: keys, Report: moved + ".tsv"}
+			want = &planning.Rescue{Exact: 5, Lost: 1, Keys: keys, Report: moved + ".tsv"}
 		}
 		if got := recall(t, moved); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: got %+v, want %+v", name, got, want)

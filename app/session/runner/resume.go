@@ -20,6 +20,7 @@ import (
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/verify"
 )
 
 // WatchOptions say which run Watch follows, and how.
@@ -240,7 +241,7 @@ func (r Runner) ReportLate(ctx context.Context, s *session.Session, id string, p
 		return err
 	}
 	now := opened.Judge(facts, verdict)
-	if i := slices.IndexFunc(now, func(proof workflows.Proof) bool { return proof.Result == workflows.Disproved }); i >= 0 && plan.Undoes == "" {
+	if i := slices.IndexFunc(now, func(proof verify.Proof) bool { return proof.Result == verify.Disproved }); i >= 0 && plan.Undoes == "" {
 		r.Printf("%s", r.T("runs.since", "what", now[i].Detail))
 		return fmt.Errorf("%w: run %s was verified, but the cluster is no longer healthy", clierr.ErrReported, id)
 	}

@@ -21,8 +21,10 @@ import (
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
+	"github.com/novatui/novatui/workflows/restore"
 )
 
 // Runner prints to its Console. Errors that it has explained there wrap clierr.ErrReported.
@@ -111,7 +113,7 @@ func (r Runner) BeginAsking(ctx context.Context, s *session.Session, plan engine
 	terms.WriteString(output.WrapSentence(r.Printer.S(plan.Title), "") + "\n")
 	output.WriteTerms(&terms, plan, r.Printer)
 	r.Printf("%s", terms.String())
-	if workflows.Ahead(plan) == "" {
+	if restore.Ahead(plan) == "" {
 		if err := r.AskName(ctx, plan, &approval); err != nil {
 			return nil, err
 		}
@@ -264,7 +266,7 @@ func (r Runner) formatPlanCommand(request planning.Request) string {
 // WrapRequestError makes a usage error of a request that cannot be planned. For a platform without plans it adds
 // the commands that inspect etcd by hand.
 func WrapRequestError(err error) error {
-	if errors.Is(err, workflows.ErrRequest) {
+	if errors.Is(err, draft.ErrRequest) {
 		return clierr.BadFile(err, msg.M("usage.hint.diagnose"))
 	}
 	var other *etcdops.PlatformError

@@ -6,7 +6,6 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -92,14 +91,14 @@ func (c Case[S]) check(t *testing.T, got guard.Result) {
 // CheckComplete fails for each function in the working directory that defines a guard and has no row, and for each
 // literal message id of a block that no blocking case expects. covered comes from ListCovered, and exempt names
 // functions that are tested otherwise.
-func CheckComplete(t *testing.T, covered []string, exempt ...string) {
+func CheckComplete(t *testing.T, dirs, covered []string, exempt ...string) {
 	t.Helper()
 	tested := map[string]bool{}
 	for _, name := range slices.Concat(covered, exempt) {
 		tested[name] = true
 	}
 	found := 0
-	for _, fn := range parseFuncs(t) {
+	for _, fn := range parseFuncs(t, dirs) {
 		defines, reasons := inspectFunc(fn)
 		if defines {
 			found++
@@ -132,18 +131,22 @@ func ListCovered[S any](rows []Row[S]) []string {
 	return covered
 }
 
-func parseFuncs(t *testing.T) []*ast.FuncDecl {
+func parseFuncs(t *testing.T, dirs []string) []*ast.FuncDecl {
 	t.Helper()
-	entries, err := os.ReadDir(".")
-	if err != nil {
-		t.Fatal(err)
+	var paths []string
+	for _, dir := range dirs {
+		found, err := filepath.Glob(filepath.Join(dir, "*.go"))
+		if err != nil || len(found) == 0 {
+			t.Fatalf("no Go files in %s: %v", dir, err)
+		}
+		paths = append(paths, found...)
 	}
 	var funcs []*ast.FuncDecl
-	for _, e := range entries {
-		if filepath.Ext(e.Name()) != ".go" || strings.HasSuffix(e.Name(), "_test.go") {
+	for _, path := range paths {
+		if strings.HasSuffix(path, "_test.go") {
 			continue
 		}
-		file, err := parser.ParseFile(token.NewFileSet(), e.Name(), nil, parser.SkipObjectResolution)
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
 		if err != nil {
 			t.Fatal(err)
 		}

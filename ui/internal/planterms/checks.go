@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/rollback"
 )
 
 // checkRescueExact is the ID of the preflight check that a rescue fails unless every object is exact.
@@ -21,13 +22,13 @@ func NeedsConsent(f engine.Finding) bool {
 }
 
 // isCost reports whether a finding is the price of what was asked for, rather than a reason against it.
-func isCost(f engine.Finding) bool { return NeedsConsent(f) || workflows.IsRollbackCost(f) }
+func isCost(f engine.Finding) bool { return NeedsConsent(f) || rollback.IsRollbackCost(f) }
 
 // RenderRollbackCosts returns what a rollback costs, each reason once.
 func (v View) RenderRollbackCosts(w int) []string {
 	var reasons []msg.Msg
 	for _, f := range v.Plan.Guards {
-		if workflows.IsRollbackCost(f) {
+		if rollback.IsRollbackCost(f) {
 			reasons = append(reasons, f.Reason)
 		}
 	}

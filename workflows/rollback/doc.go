@@ -1,0 +1,2 @@
+// Package rollback plans the undoing of a run, from its plan and its journal.
+package rollback
