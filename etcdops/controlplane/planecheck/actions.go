@@ -4,6 +4,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
@@ -12,21 +13,28 @@ import (
 	"github.com/novatui/novatui/remote"
 )
 
+// fixWriter completes the fixes on a node: what must restart, where old files are kept, and the commands to paste.
+type fixWriter struct {
+	plane       *controlplane.Node
+	host        *nodeops.NodeFacts
+	collectedAt time.Time // which names the backups
+}
+
 // renderCommands gives each cause the commands that its actions stand for, ahead of those that it has. Only a person
 // runs the latter, so a fix that has any is left to that person as a whole.
-func (n *node) renderCommands() {
-	for i := range n.causes {
-		f := &n.causes[i]
-		f.Actions = n.stopOldPods(f.Actions)
+func (w fixWriter) renderCommands(causes []etcdops.Cause) {
+	for i := range causes {
+		f := &causes[i]
+		f.Actions = w.stopOldPods(f.Actions)
 		var lines []string
 		needsPlan := false
 		for _, a := range f.Actions {
-			own := a.FormatLines(n.backupOfFile(a.Path))
+			own := a.FormatLines(w.backupOfFile(a.Path))
 			// A line to paste would not say what it undoes.
 			lines, needsPlan = append(lines, own...), needsPlan || own == nil || len(a.SideEffects) > 0
 		}
 		if needsPlan {
-			f.Commands = FormatPlanCommand(n.Name)
+			f.Commands = FormatPlanCommand(w.plane.Name)
 			continue
 		}
 		byHand := f.Commands
@@ -41,11 +49,11 @@ func (n *node) renderCommands() {
 
 // stopOldPods adds, after the edit of a manifest, the stop of the container that still runs from the old one. A kubelet
 // that has not reached an API server since its start never ends that pod, so the new one would find its ports taken.
-func (n *node) stopOldPods(actions []action.Action) []action.Action {
+func (w fixWriter) stopOldPods(actions []action.Action) []action.Action {
 	for _, name := range controlplane.StaticPods() {
-		m, _ := n.Manifest(name)
-		process, _ := n.Component(name)
-		isRunning := process.Running || name == controlplane.Etcd && len(n.host.Running) > 0
+		m, _ := w.plane.Manifest(name)
+		process, _ := w.plane.Component(name)
+		isRunning := process.Running || name == controlplane.Etcd && len(w.host.Running) > 0
 		at := slices.IndexFunc(actions, func(a action.Action) bool { return a.Kind == action.Edit && a.Path == m.Path })
 		// The kubelet has kept the pod of an invalid manifest, and that may be the right one.
 		if at >= 0 && isRunning && m.Error == "" {
@@ -61,16 +69,16 @@ func FormatPlanCommand(node string) []etcdops.FixCommand {
 }
 
 // backupOf returns the name under which a command keeps the old version of a file or directory.
-func (n *node) backupOf(file string) string {
-	return file + ".novatui-" + n.cluster.facts.CollectedAt.UTC().Format("20060102-150405")
+func (w fixWriter) backupOf(file string) string {
+	return file + ".novatui-" + w.collectedAt.UTC().Format("20060102-150405")
 }
 
 // backupOfFile is backupOf, but outside the manifest directory.
-func (n *node) backupOfFile(file string) string {
-	if slices.ContainsFunc(n.Manifests, func(m controlplane.Manifest) bool { return m.Path == file }) {
-		file = n.path("/etc/kubernetes/" + path.Base(file))
+func (w fixWriter) backupOfFile(file string) string {
+	if slices.ContainsFunc(w.plane.Manifests, func(m controlplane.Manifest) bool { return m.Path == file }) {
+		file = w.host.Root + "/etc/kubernetes/" + path.Base(file)
 	}
-	return n.backupOf(file)
+	return w.backupOf(file)
 }
 
 func editFile(file, script, from, to string) action.Action {
@@ -102,10 +110,10 @@ var (
 
 // reload returns the actions after which the readers of a file use its new content. etcd reads its credentials for each
 // connection, and kubectl at each call.
-func (n *node) reload(readers []string) []action.Action {
+func (w fixWriter) reload(readers []string) []action.Action {
 	var actions []action.Action
 	for _, name := range allComponents {
-		if process, _ := n.Component(name); slices.Contains(readers, name) && process.Running {
+		if process, _ := w.plane.Component(name); slices.Contains(readers, name) && process.Running {
 			actions = append(actions, restartPods(name))
 		}
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
-	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -41,12 +40,6 @@ const (
 	superAdmin = "kubernetes/super-admin.conf"
 )
 
-// findExpired returns the certificate in a file, if it has expired.
-func (n *node) findExpired(file string) (controlplane.Cert, bool) {
-	c, ok := n.Cert(file)
-	return c, ok && n.cluster.facts.Expired(n.host, nodeops.CertFacts{NotAfter: c.NotAfter})
-}
-
 func describeExpiry(c controlplane.Cert) msg.Msg {
 	return msg.M("evidence.expired", "path", c.Path, "time", c.NotAfter.Format(time.RFC3339))
 }
@@ -55,13 +48,6 @@ func describeExpiry(c controlplane.Cert) msg.Msg {
 func (n *node) hasKubeadmCerts() bool {
 	_, ok := n.Cert(clusterCA)
 	return ok && n.probed && n.runsStaticPods() && !n.cluster.operated()
-}
-
-func (n *node) findExpiredCA() (controlplane.Cert, bool) {
-	if ca, expired := n.findExpired(clusterCA); expired {
-		return ca, true
-	}
-	return n.findExpired(frontProxyCA)
 }
 
 // certCheck evaluates the expiry of the certificates.
@@ -76,7 +62,7 @@ func (n certCheck) checkCerts() {
 		n.layers[etcdops.LayerCertificates] = etcdops.ClaimWorking
 	}
 	first := len(n.causes)
-	if ca, expired := n.findExpiredCA(); expired {
+	if ca, expired := n.certs.findExpiredCA(); expired {
 		n.report(etcdops.LayerCertificates, "kube-cert-expired", "ca-expired", "path", ca.Path).CiteWords("certs", describeExpiry(ca)).Stops = allComponents
 	} else {
 		n.checkLeafCerts()
@@ -87,23 +73,6 @@ func (n certCheck) checkCerts() {
 	}
 }
 
-// explainNoSigner returns why kubeadm cannot renew the named certificates on the node, with the steps to take; zero if it can.
-func (n *node) explainNoSigner(names ...string) msg.Msg {
-	external := func(key string) msg.Msg {
-		return msg.M("kubecerts.external-ca", "node", n.Name, "key", n.path(pkiDir+"/"+key))
-	}
-	proxy := kubeadmName(frontProxyClient)
-	switch {
-	case !n.HasCAKey && slices.ContainsFunc(names, func(name string) bool { return name != proxy }):
-		return external("ca.key")
-	case !n.HasFrontProxyKey && slices.Contains(names, proxy):
-		return external("front-proxy-ca.key")
-	case n.host.Host.Kubeadm == "" && len(names) > 0:
-		return msg.M("kubecerts.no-kubeadm", "node", n.Name)
-	}
-	return msg.Msg{}
-}
-
 // kubeadmName returns the name of a file's certificate in `kubeadm certs renew`.
 func kubeadmName(file string) string { return strings.TrimSuffix(path.Base(file), ".crt") }
 
@@ -111,7 +80,7 @@ func (n certCheck) checkLeafCerts() {
 	var expired []controlplane.Cert
 	var names, readers, stopped []string
 	for _, r := range renewable {
-		if c, ok := n.findExpired(r.file); ok && (r.file != superAdmin || len(expired) > 0) {
+		if c, ok := n.certs.findExpired(r.file); ok && (r.file != superAdmin || len(expired) > 0) {
 			expired, names = append(expired, c), append(names, kubeadmName(r.file))
 			if r.reader != "" && !slices.Contains(readers, r.reader) {
 				readers = append(readers, r.reader)
@@ -130,12 +99,12 @@ func (n certCheck) checkLeafCerts() {
 		f.CiteWords("certs", describeExpiry(c))
 	}
 	f.Stops = stopped
-	if steps := n.explainNoSigner(names...); !steps.Zero() {
+	if steps := n.certs.explainNoSigner(names...); !steps.Zero() {
 		f.Do = []msg.Msg{steps}
 		return
 	}
 	dir := n.path("/etc/kubernetes")
-	f.AddCommands("cp -a " + remote.Quote(dir) + " " + remote.Quote(n.backupOf(dir)))
+	f.AddCommands("cp -a " + remote.Quote(dir) + " " + remote.Quote(n.fixes.backupOf(dir)))
 	// Without a kubeconfig kubeadm does not wait for an API server that is down. It takes all names from the old certificate.
 	f.AddCommands("for c in " + strings.Join(names, " ") + `; do kubeadm certs renew "$c" --kubeconfig /dev/null; done`)
 	if line, stale := n.refreshHomeCopy(); stale {
@@ -146,17 +115,8 @@ func (n certCheck) checkLeafCerts() {
 	}
 }
 
-// kubeletCertFile returns the file with the kubelet's client certificate: its kubeconfig if that embeds one, or else the
-// file that it rotates.
-func (n *node) kubeletCertFile() string {
-	if config, joined := n.Cert(kubeletConfig); joined && config.NotAfter.IsZero() {
-		return kubeletRotated
-	}
-	return kubeletConfig
-}
-
 func (n *node) kubeletCertExpired() bool {
-	_, expired := n.findExpired(n.kubeletCertFile())
+	_, expired := n.certs.findExpired(n.certs.kubeletCertFile())
 	return expired && !n.cluster.operated()
 }
 
@@ -165,7 +125,7 @@ var plainURL = regexp.MustCompile(`^https?://[\w.:\[\]-]+$`)
 
 // checkKubeletCert gives the kubelet a bootstrap kubeconfig, with which it starts and requests a new certificate itself.
 func (n certCheck) checkKubeletCert() {
-	c, expired := n.findExpired(n.kubeletCertFile())
+	c, expired := n.certs.findExpired(n.certs.kubeletCertFile())
 	if !expired {
 		return
 	}
@@ -175,7 +135,7 @@ func (n certCheck) checkKubeletCert() {
 	}
 	f := report(etcdops.LayerCertificates, "kubelet-cert-expired", "kubelet-cert").CiteWords("certs", describeExpiry(c)).
 		CiteLog("kubelet", findSign(n.Details.KubeletLog, logrules.KubeletCertInvalid))
-	if steps := n.explainNoSigner(kubelet); !steps.Zero() {
+	if steps := n.certs.explainNoSigner(kubelet); !steps.Zero() {
 		f.Do = append(f.Do, steps)
 		return
 	}

@@ -41,7 +41,7 @@ func Check(f etcdops.Facts, v etcdops.Verdict, keepDown ...string) Result {
 	for _, n := range c.nodes {
 		n.check()
 		n.fixHomeCopyToo()
-		n.renderCommands()
+		n.fixes.renderCommands(n.causes)
 		r.EtcdManifests[n.Name] = n.etcdManifest
 		r.Causes, r.Consequences = append(r.Causes, n.causes...), append(r.Consequences, n.listConsequences()...)
 	}
@@ -73,9 +73,11 @@ func newCluster(f etcdops.Facts, v etcdops.Verdict) *cluster {
 	c.invariants = invariant.Check(f, !c.hasTwoClusters())
 	for _, host := range f.Nodes {
 		plane, probed := f.ControlPlane.Node(host.Node)
-		c.nodes = append(c.nodes, &node{
-			Node: plane, cluster: c, host: host, probed: probed && host.Reachable, layers: map[etcdops.Layer]etcdops.Claim{},
-		})
+		n := &node{Node: plane, cluster: c, host: host, probed: probed && host.Reachable, layers: map[etcdops.Layer]etcdops.Claim{}}
+		n.certs = certificates{plane: &n.Node, host: &n.host, facts: &c.facts, probed: n.probed, culprits: n.listCulprits()}
+		n.manifests = manifests{plane: &n.Node, host: &n.host}
+		n.fixes = fixWriter{plane: &n.Node, host: &n.host, collectedAt: f.CollectedAt}
+		c.nodes = append(c.nodes, n)
 	}
 	return c
 }
@@ -111,6 +113,10 @@ type node struct {
 	causes  []etcdops.Cause
 	// etcdManifest is the node's entry in Result.EtcdManifests.
 	etcdManifest []action.Action
+
+	certs     certificates
+	manifests manifests
+	fixes     fixWriter
 }
 
 // findStopping returns the first cause that keeps a program from working.

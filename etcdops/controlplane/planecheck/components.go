@@ -43,7 +43,7 @@ func (n *node) recordAPIServerState() (controlplane.Reply, bool) {
 		n.layers[etcdops.LayerAPIServer] = etcdops.ClaimFailing
 	// With a certificate of another CA, it serves only the node's own clients, which have that CA too.
 	case n.serves() && !slices.ContainsFunc(n.listCulprits(), func(f invariant.Culprit) bool {
-		return f.Kind == invariant.Untrusted && f.Path == n.pkiPath(servingLeaf+".crt")
+		return f.Kind == invariant.Untrusted && f.Path == n.certs.pkiPath(servingLeaf+".crt")
 	}):
 		n.layers[etcdops.LayerAPIServer] = etcdops.ClaimWorking
 	default:

@@ -41,7 +41,7 @@ func (n componentCheck) checkController(name string) {
 	}
 	switch {
 	case n.isStopped(name):
-		if _, expired := n.findExpired("kubernetes/" + string(layer) + ".conf"); expired && len(rejected) > 0 {
+		if _, expired := n.certs.findExpired("kubernetes/" + string(layer) + ".conf"); expired && len(rejected) > 0 {
 			n.layers[layer] = etcdops.ClaimFailing
 		}
 	case !canWrite:

@@ -174,7 +174,7 @@ func (n faultCheck) adviseOnFile(f *etcdops.Cause, culprit invariant.Culprit) {
 	setting := culprit.Reference.Setting
 	// The blame may be wrong, and the file the only copy of a key.
 	if file, _ := n.File(culprit.Path); file.State == controlplane.FilePresent {
-		f.Do = append(f.Do, msg.M("plane.fault.do.keep", "command", "cp -p "+remote.Quote(culprit.Path)+" "+remote.Quote(n.backupOf(culprit.Path))))
+		f.Do = append(f.Do, msg.M("plane.fault.do.keep", "command", "cp -p "+remote.Quote(culprit.Path)+" "+remote.Quote(n.fixes.backupOf(culprit.Path))))
 	}
 	switch source, issue := n.findIntactCopy(culprit.Path), n.sources().issueKubeconfig(culprit); {
 	case len(issue) > 0:
@@ -208,7 +208,7 @@ func (n faultCheck) findIntactCopy(file string) string {
 	file = strings.TrimPrefix(file, n.host.Root)
 	for _, other := range n.cluster.nodes {
 		there, _ := other.File(other.path(file))
-		if other != n.node && there.State == controlplane.FilePresent && !other.isBlamed(there.Path) {
+		if other != n.node && there.State == controlplane.FilePresent && !other.certs.isBlamed(there.Path) {
 			return other.Name
 		}
 	}
@@ -233,11 +233,8 @@ func (n *node) findLastChange() etcdops.FileChange {
 		}
 	}
 	if !last.Time.IsZero() {
-		last.Time = last.Time.Add(-n.measureSkew()).Round(time.Second)
+		skew := time.Duration(n.host.Host.SkewMillis) * time.Millisecond
+		last.Time = last.Time.Add(-skew).Round(time.Second)
 	}
 	return last
-}
-
-func (n *node) measureSkew() time.Duration {
-	return time.Duration(n.host.Host.SkewMillis) * time.Millisecond
 }

@@ -17,31 +17,31 @@ import (
 // kubeadm tells the operator to copy admin.conf to root's kubeconfig, and never touches that copy again.
 
 // homeCopiesAdmin reports whether root's kubeconfig is a copy of admin.conf, possibly of an older one.
-func (n *node) homeCopiesAdmin() bool {
-	admin, _ := n.Cert(adminConfig)
-	home, _ := n.Cert(homeConfig)
+func (cs certificates) homeCopiesAdmin() bool {
+	admin, _ := cs.plane.Cert(adminConfig)
+	home, _ := cs.plane.Cert(homeConfig)
 	return home.Subject != "" && home.Subject == admin.Subject && home.Server == admin.Server
 }
 
 // refreshHomeCopy returns the command that replaces root's copy of admin.conf, and whether that copy has expired.
 func (n *node) refreshHomeCopy() (line string, stale bool) {
 	admin, _ := n.Cert(adminConfig)
-	home, expired := n.findExpired(homeConfig)
+	home, expired := n.certs.findExpired(homeConfig)
 	home.Path = cmp.Or(home.Path, n.path("/root/"+homeConfig)) // An empty file has no certificate.
 	file := remote.Quote(home.Path)
-	return "cp -p " + file + " " + remote.Quote(n.backupOf(home.Path)) + " && cp " + remote.Quote(admin.Path) + " " + file, expired && n.homeCopiesAdmin()
+	return "cp -p " + file + " " + remote.Quote(n.fixes.backupOf(home.Path)) + " && cp " + remote.Quote(admin.Path) + " " + file, expired && n.certs.homeCopiesAdmin()
 }
 
 // findAdminFiles returns admin.conf and root's kubeconfig; false unless both were probed.
-func (n *node) findAdminFiles() (admin, home controlplane.File, found bool) {
-	admin, hasAdmin := n.File(n.path("/etc/" + adminConfig))
-	home, hasHome := n.File(n.path("/root/" + homeConfig))
+func (cs certificates) findAdminFiles() (admin, home controlplane.File, found bool) {
+	admin, hasAdmin := cs.plane.File(cs.path("/etc/" + adminConfig))
+	home, hasHome := cs.plane.File(cs.path("/root/" + homeConfig))
 	return admin, home, hasAdmin && hasHome
 }
 
 // fixHomeCopyToo repeats the fix of admin.conf on root's kubeconfig, if that has the same server and credentials.
 func (n *node) fixHomeCopyToo() {
-	admin, home, found := n.findAdminFiles()
+	admin, home, found := n.certs.findAdminFiles()
 	if !found || admin.State != home.State || !reflect.DeepEqual(admin.Credentials, home.Credentials) {
 		return
 	}
@@ -63,9 +63,9 @@ func (n *node) fixHomeCopyToo() {
 }
 
 // isHomeCopyRejected reports whether root's kubeconfig is meant for this cluster, but is damaged or is of another CA.
-func (n *node) isHomeCopyRejected() bool {
-	admin, home, found := n.findAdminFiles()
-	if !found || n.isBlamed(admin.Path) || !n.Read.OK() {
+func (cs certificates) isHomeCopyRejected() bool {
+	admin, home, found := cs.findAdminFiles()
+	if !found || cs.isBlamed(admin.Path) || !cs.plane.Read.OK() {
 		return false
 	}
 	c, right := home.Credentials, admin.Credentials
@@ -75,16 +75,16 @@ func (n *node) isHomeCopyRejected() bool {
 	if c.Kubeconfig.Server == "" || c.Kubeconfig.Server != right.Kubeconfig.Server {
 		return false
 	}
-	certs, authorities := pki.ParseDER(c.Certs), n.readCerts(n.pkiPath("ca.crt"))
-	signsServer := len(c.Kubeconfig.CA) == 0 || isSignedBy(n.readCerts(n.pkiPath(servingLeaf+".crt")), pki.ParseDER(c.Kubeconfig.CA))
-	return c.Corrupt || !signsServer || n.homeCopiesAdmin() && !isSignedBy(certs, authorities)
+	certs, authorities := pki.ParseDER(c.Certs), cs.readCerts(cs.pkiPath("ca.crt"))
+	signsServer := len(c.Kubeconfig.CA) == 0 || isSignedBy(cs.readCerts(cs.pkiPath(servingLeaf+".crt")), pki.ParseDER(c.Kubeconfig.CA))
+	return c.Corrupt || !signsServer || cs.homeCopiesAdmin() && !isSignedBy(certs, authorities)
 }
 
 // warnOfStaleCopies covers the copies that no longer work although admin.conf does. Only kubectl reads them.
 func (c *cluster) warnOfStaleCopies() (warnings []msg.Msg) {
 	for _, n := range c.nodes {
-		_, adminExpired := n.findExpired(adminConfig)
-		if line, expired := n.refreshHomeCopy(); (expired || n.isHomeCopyRejected()) && !adminExpired && n.hasKubeadmCerts() {
+		_, adminExpired := n.certs.findExpired(adminConfig)
+		if line, expired := n.refreshHomeCopy(); (expired || n.certs.isHomeCopyRejected()) && !adminExpired && n.hasKubeadmCerts() {
 			warnings = append(warnings, msg.M("threat.stale-kubeconfig", "node", n.Name, "line", line, "invalid", !expired))
 		}
 	}

@@ -2,9 +2,7 @@ package planecheck
 
 import (
 	"cmp"
-	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -16,65 +14,17 @@ import (
 // This file chooses what replaces a missing manifest: a file that was found on the node, or a peer's. Either may have other
 // flags than the component ran with, and an API server without --encryption-provider-config stores Secrets in plain text.
 
-// hostInValue matches a host name, an IPv4 address, or an IPv6 address in a URL or on its own.
-var hostInValue = regexp.MustCompile(`^[\da-fA-F]*:[\da-fA-F]*:[\da-fA-F:]*$|\[[\da-fA-F:]+\]|[\w.-]+`)
-
-// generalize returns a flag's value without the node's own names and addresses.
-func (n *node) generalize(value string) string {
-	return hostInValue.ReplaceAllStringFunc(strings.TrimPrefix(value, n.host.Root), func(word string) string {
-		if n.host.HasAddress(strings.Trim(word, "[]")) || strings.EqualFold(word, n.host.Host.Hostname) || word == n.Name {
-			return "NODE"
-		}
-		return word
-	})
-}
-
-// flagDifference is how a manifest differs from another: by the flags that it lacks, and those that only it has or that
-// have another value.
-type flagDifference struct{ lacking, own []string }
-
-func (d flagDifference) list() []string { return slices.Concat(d.lacking, d.own) }
-
-// compareFlags compares a manifest of this node with one of any node.
-func (n *node) compareFlags(own controlplane.Manifest, other *node, theirs controlplane.Manifest) flagDifference {
-	names := map[string]bool{}
-	for _, f := range slices.Concat(own.Flags, theirs.Flags) {
-		names[f.Name] = true
-	}
-	var d flagDifference
-	for _, name := range slices.Sorted(maps.Keys(names)) {
-		a, hasOwn := own.Flag(name)
-		b, hasTheirs := theirs.Flag(name)
-		switch {
-		case name == "name" || strings.HasPrefix(name, "initial-cluster"): // These tell how a member joined.
-		case !hasOwn:
-			d.lacking = append(d.lacking, "--"+name)
-		case !hasTheirs, a.Value != b.Value && n.generalize(a.Value) != other.generalize(b.Value):
-			d.own = append(d.own, "--"+name)
-		}
-	}
-	return d
-}
-
-// findLast returns what a component without a manifest has last run with; zero if that is unknown.
-func (n *node) findLast(name string) (controlplane.Manifest, bool) {
-	if c, _ := n.Component(name); c.Last != nil {
-		return *c.Last, true
-	}
-	return controlplane.Manifest{}, false
-}
-
 // listPatterns returns those of the peers on which a component runs. If some have this node's version, the others are
 // left out, because each version has its own flags.
 func (n sources) listPatterns(name string, peers []*node) []*node {
-	last, _ := n.findLast(name)
+	last, _ := n.manifests.findLast(name)
 	peers = slices.DeleteFunc(slices.Clone(peers), func(peer *node) bool {
 		m, ok := peer.Manifest(name)
 		process, _ := peer.Component(name)
 		runs := process.Running || name == controlplane.Etcd && peer.host.Endpoint.Healthy
 		return peer == n.node || !ok || m.Error != "" || !runs
 	})
-	if alike := slices.DeleteFunc(slices.Clone(peers), func(peer *node) bool { return n.changesMinor(name, last.Image, peer) }); len(alike) > 0 {
+	if alike := slices.DeleteFunc(slices.Clone(peers), func(peer *node) bool { return n.manifests.changesMinor(name, last.Image, peer.manifests) }); len(alike) > 0 {
 		return alike
 	}
 	return peers
@@ -86,11 +36,11 @@ func (n sources) copyManifest(name string) []action.Action {
 	var copies []action.Action
 	for _, peer := range n.listPatterns(name, n.listHealthyPeers()) {
 		m, _ := peer.Manifest(name)
-		last, _ := n.findLast(name)
+		last, _ := n.manifests.findLast(name)
 		if t, translates := n.translateFrom(peer); translates {
 			copies = append(copies, action.Action{
 				Kind: action.Copy, Path: n.path(n.host.Platform.Traits().Manifest(name)), Peer: peer.Name, Source: m.Path, Script: t.FormatScript(),
-				SideEffects: append(n.declareVersion(name, last.Image, peer), n.declareCopiedFlags(name, peer)...),
+				SideEffects: append(n.manifests.declareVersion(name, last.Image, peer.manifests), n.declareCopiedFlags(name, peer)...),
 			})
 		}
 	}
@@ -110,17 +60,17 @@ func (n sources) declareCopiedFlags(name string, peer *node) []sideeffect.Effect
 		}
 		return []sideeffect.Effect{sideeffect.New(sideeffect.ManifestFlags, n.Name, words, "name", name, "peer", peer.Name, "other", other, "flags", flags)}
 	}
-	if last, isKnown := n.findLast(name); isKnown {
-		return declare("copy-differs-from-last", "", n.compareFlags(last, peer, theirs).list())
+	if last, isKnown := n.manifests.findLast(name); isKnown {
+		return declare("copy-differs-from-last", "", n.manifests.compareFlags(last, peer.manifests, theirs).list())
 	}
 	if c, _ := n.Component(name); c.Moved != nil {
-		if effects := declare("copy-differs-from-file", c.Away, n.compareFlags(*c.Moved, peer, theirs).own); effects != nil {
+		if effects := declare("copy-differs-from-file", c.Away, n.manifests.compareFlags(*c.Moved, peer.manifests, theirs).own); effects != nil {
 			return effects
 		}
 	}
 	for _, other := range n.listPatterns(name, n.cluster.nodes) {
 		m, _ := other.Manifest(name)
-		if effects := declare("peers-differ", other.Name, other.compareFlags(m, peer, theirs).list()); effects != nil {
+		if effects := declare("peers-differ", other.Name, other.manifests.compareFlags(m, peer.manifests, theirs).list()); effects != nil {
 			return effects
 		}
 	}
@@ -133,7 +83,7 @@ func (n sources) isOutdated(c controlplane.Component) bool {
 	if c.Moved == nil || c.Moved.Error != "" {
 		return true
 	}
-	if version := n.findVersion(); version != "" && !strings.Contains(c.Moved.Image, ":"+version) {
+	if version := n.manifests.findVersion(); version != "" && !strings.Contains(c.Moved.Image, ":"+version) {
 		return true
 	}
 	_, encrypts := c.Moved.Flag("encryption-provider-config")
@@ -142,11 +92,11 @@ func (n sources) isOutdated(c controlplane.Component) bool {
 	}
 	// The last flags alone do not condemn it: a mirror pod misses an edit that was made while no API server served.
 	peers := n.listPatterns(c.Name, n.cluster.nodes)
-	last, isKnown := n.findLast(c.Name)
-	ranWithIt := isKnown && len(n.compareFlags(*c.Moved, n.node, last).list()) == 0
+	last, isKnown := n.manifests.findLast(c.Name)
+	ranWithIt := isKnown && len(n.manifests.compareFlags(*c.Moved, n.manifests, last).list()) == 0
 	return len(peers) > 0 && !ranWithIt && !slices.ContainsFunc(peers, func(peer *node) bool {
 		theirs, _ := peer.Manifest(c.Name)
-		return len(n.compareFlags(*c.Moved, peer, theirs).lacking) == 0
+		return len(n.manifests.compareFlags(*c.Moved, peer.manifests, theirs).lacking) == 0
 	})
 }
 
@@ -155,14 +105,14 @@ func (n sources) declareMovedFlags(c controlplane.Component) []sideeffect.Effect
 	declare := func(words string, args ...any) []sideeffect.Effect {
 		return []sideeffect.Effect{sideeffect.New(sideeffect.ManifestFlags, n.Name, words, append(args, "name", c.Name, "path", c.Away)...)}
 	}
-	last, isKnown := n.findLast(c.Name)
-	if flags := n.compareFlags(*c.Moved, n.node, last).list(); isKnown && len(flags) > 0 {
+	last, isKnown := n.manifests.findLast(c.Name)
+	if flags := n.manifests.compareFlags(*c.Moved, n.manifests, last).list(); isKnown && len(flags) > 0 {
 		return declare("moved-differs-from-last", "flags", flags)
 	}
 	peers := n.listPatterns(c.Name, n.cluster.nodes)
 	for _, peer := range peers {
 		theirs, _ := peer.Manifest(c.Name)
-		if d := n.compareFlags(*c.Moved, peer, theirs); len(d.lacking) > 0 || len(d.own) > 0 && !isKnown {
+		if d := n.manifests.compareFlags(*c.Moved, peer.manifests, theirs); len(d.lacking) > 0 || len(d.own) > 0 && !isKnown {
 			return declare("moved-differs", "peer", peer.Name, "flags", d.list())
 		}
 	}
@@ -171,14 +121,4 @@ func (n sources) declareMovedFlags(c controlplane.Component) []sideeffect.Effect
 		return declare("moved-unverified")
 	}
 	return nil
-}
-
-// findVersion returns the image tag of the node's other components; empty if it has none.
-func (n *node) findVersion() string {
-	for _, name := range allComponents {
-		if m, _ := n.Manifest(name); strings.Contains(path.Base(m.Image), ":") && !strings.Contains(m.Image, "@") {
-			return m.Image[strings.LastIndex(m.Image, ":")+1:]
-		}
-	}
-	return ""
 }

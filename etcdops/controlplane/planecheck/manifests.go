@@ -181,7 +181,7 @@ func (n manifestCheck) checkMissing(name string) {
 // reportMoved reports a manifest that lies elsewhere, and belongs at file.
 func (n manifestCheck) reportMoved(c controlplane.Component, file string, args []any) {
 	f := n.report(etcdops.LayerManifest, "manifest-missing", "moved", args...).Cite("manifest", c.Away)
-	back := action.Action{Kind: action.Move, Path: c.Away, Target: file, Version: n.findVersion()}
+	back := action.Action{Kind: action.Move, Path: c.Away, Target: file, Version: n.manifests.findVersion()}
 	if path.Base(c.Away) != path.Base(file) { // It may be an old backup, which a person has to look at.
 		f.AddCommands(back.FormatLines("")...)
 		return

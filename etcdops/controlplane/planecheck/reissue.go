@@ -38,8 +38,6 @@ type issuer struct{ *node }
 
 func (n *node) issuer() issuer { return issuer{n} }
 
-func (n *node) pkiPath(file string) string { return n.path(pkiDir + "/" + file) }
-
 // reissuesKubeadmCerts reports whether renew looks after Kubernetes' certificates on the node. Without NotBefore the
 // facts are those of a run that an earlier version planned for etcd alone.
 func (n *node) reissuesKubeadmCerts() bool {
@@ -65,7 +63,7 @@ func (n issuer) listReissues() []pki.Reissue {
 	}
 	var all []pki.Reissue
 	for _, l := range leaves {
-		cert, key := n.pkiPath(l.name+".crt"), n.pkiPath(l.name+".key")
+		cert, key := n.certs.pkiPath(l.name+".crt"), n.certs.pkiPath(l.name+".key")
 		culprits := slices.DeleteFunc(n.listCulprits(), func(f invariant.Culprit) bool { return f.Path != cert && f.Path != key })
 		if len(culprits) == 0 || !n.usesKubeadmPaths(l) || pki.PlanRepair(n.cluster.facts, []string{n.Name}).Replaces(n.Name, cert) {
 			continue
@@ -81,7 +79,7 @@ func (n issuer) listReissues() []pki.Reissue {
 
 // usesKubeadmPaths reports whether the flags of a certificate and its key name kubeadm's files, and nothing else does.
 func (n issuer) usesKubeadmPaths(l leaf) bool {
-	flags := map[string]string{n.pkiPath(l.name + ".crt"): l.certFlag, n.pkiPath(l.name + ".key"): l.keyFlag}
+	flags := map[string]string{n.certs.pkiPath(l.name + ".crt"): l.certFlag, n.certs.pkiPath(l.name + ".key"): l.keyFlag}
 	named := map[string]bool{}
 	for _, r := range n.References() {
 		if flag, ok := flags[r.Path]; ok {
@@ -97,12 +95,12 @@ func (n issuer) usesKubeadmPaths(l leaf) bool {
 // isCuredBy reports whether a new certificate ends a fault. It does not where a setting expects something else than
 // kubeadm's certificate, such as another CA.
 func (n issuer) isCuredBy(f invariant.Culprit, s nodeops.CertSpec) bool {
-	old := n.readCerts(s.Path)
+	old := n.certs.readCerts(s.Path)
 	switch f.Kind {
 	case invariant.Missing, invariant.Empty, invariant.WrongContent, invariant.KeyMismatch, invariant.WrongUsage:
 		return true
 	case invariant.Untrusted:
-		return len(old) > 0 && !pemcert.VerifyChain(old, n.readCerts(s.CA))
+		return len(old) > 0 && !pemcert.VerifyChain(old, n.certs.readCerts(s.CA))
 	case invariant.WrongName:
 		return pki.CoversHost(nodeops.CertFacts{SANs: s.SANs}, f.Value)
 	case invariant.WrongUser:
@@ -112,40 +110,21 @@ func (n issuer) isCuredBy(f invariant.Culprit, s nodeops.CertSpec) bool {
 	}
 }
 
-func (n *node) readCerts(file string) []*x509.Certificate {
-	if f, _ := n.File(file); f.Credentials != nil {
-		return pki.ParseDER(f.Credentials.Certs)
-	}
-	return nil
-}
-
-func (n *node) isBlamed(file string) bool {
-	return slices.ContainsFunc(n.listCulprits(), func(f invariant.Culprit) bool { return f.Path == file })
-}
-
-// readIntact returns the certificates in a file below pkiDir; none if it is blamed.
-func (n *node) readIntact(file string) []*x509.Certificate {
-	if !n.probed || n.isBlamed(n.pkiPath(file)) {
-		return nil
-	}
-	return n.readCerts(n.pkiPath(file))
-}
-
 // findSigner returns a node, this one if possible, with the key of a valid CA that this node and all its peers trust.
 func (n issuer) findSigner(l leaf) (pki.Reissue, bool) {
 	for _, signer := range append([]*node{n.node}, n.cluster.nodes...) {
-		key, _ := signer.File(signer.pkiPath(l.ca + ".key"))
-		for at, ca := range signer.readIntact(l.ca + ".crt") {
+		key, _ := signer.File(signer.certs.pkiPath(l.ca + ".key"))
+		for at, ca := range signer.certs.readIntact(l.ca + ".crt") {
 			id := controlplane.IdentifyKey(ca.PublicKey)
 			if key.Credentials == nil || key.Credentials.Key != id || !ca.IsCA || n.cluster.facts.Expired(n.host, nodeops.CertFacts{NotAfter: ca.NotAfter}) {
 				continue
 			}
 			distrusted := n.cluster.anyNode(func(peer *node) bool {
-				theirs := peer.readIntact(l.ca + ".crt")
+				theirs := peer.certs.readIntact(l.ca + ".crt")
 				return (peer == n.node || len(theirs) > 0) && !slices.ContainsFunc(theirs, func(c *x509.Certificate) bool { return controlplane.IdentifyKey(c.PublicKey) == id })
 			})
 			if !distrusted {
-				a := nodeops.AuthorityFacts{Key: signer.pkiPath(l.ca + ".key"), CA: signer.pkiPath(l.ca + ".crt"), N: at + 1, NotAfter: ca.NotAfter}
+				a := nodeops.AuthorityFacts{Key: signer.certs.pkiPath(l.ca + ".key"), CA: signer.certs.pkiPath(l.ca + ".crt"), N: at + 1, NotAfter: ca.NotAfter}
 				return pki.Reissue{Node: n.Name, Signer: signer.Name, Authority: a}, true
 			}
 		}
@@ -156,7 +135,7 @@ func (n issuer) findSigner(l leaf) (pki.Reissue, bool) {
 // describeLeaf returns the certificate to issue. Its subject is empty if it is unknown.
 func (n issuer) describeLeaf(l leaf) nodeops.CertSpec {
 	s := nodeops.CertSpec{
-		Use: l.name, Path: n.pkiPath(l.name + ".crt"), Key: n.pkiPath(l.name + ".key"), CA: n.pkiPath(l.ca + ".crt"),
+		Use: l.name, Path: n.certs.pkiPath(l.name + ".crt"), Key: n.certs.pkiPath(l.name + ".key"), CA: n.certs.pkiPath(l.ca + ".crt"),
 		Usages: []string{"client"}, Valid: pki.DefaultValidity,
 	}
 	if l.name == servingLeaf {
@@ -176,14 +155,14 @@ func (n issuer) describeLeaf(l leaf) nodeops.CertSpec {
 // follow, the kubelets' client gets those of admin.conf.
 func (n issuer) findGroups(l leaf) (groups []string, known bool) {
 	for _, peer := range n.cluster.nodes {
-		if certs := peer.readIntact(l.name + ".crt"); peer != n.node && len(certs) > 0 && certs[0].Subject.CommonName == l.user {
+		if certs := peer.certs.readIntact(l.name + ".crt"); peer != n.node && len(certs) > 0 && certs[0].Subject.CommonName == l.user {
 			return certs[0].Subject.Organization, true
 		}
 	}
 	if l.name != kubeletClientLeaf {
 		return nil, true
 	}
-	if admin := n.readCerts(n.path("/etc/" + adminConfig)); len(admin) > 0 && admin[0].Subject.CommonName == "kubernetes-admin" {
+	if admin := n.certs.readCerts(n.path("/etc/" + adminConfig)); len(admin) > 0 && admin[0].Subject.CommonName == "kubernetes-admin" {
 		return admin[0].Subject.Organization, true
 	}
 	return nil, false
@@ -212,7 +191,7 @@ func (n issuer) listServingNames() []string {
 	var foreign []string
 	for _, peer := range n.cluster.nodes {
 		names = append(names, n.listDialledBy(peer)...)
-		if certs := peer.readIntact(servingLeaf + ".crt"); peer != n.node && len(certs) > 0 {
+		if certs := peer.certs.readIntact(servingLeaf + ".crt"); peer != n.node && len(certs) > 0 {
 			lists, foreign = append(lists, listSANs(certs[0])), peer.listOwnNames()
 		}
 	}
@@ -222,8 +201,8 @@ func (n issuer) listServingNames() []string {
 // listOldServingNames returns the names in the API server's present certificate, such as kubeadm's certSANs, if the
 // cluster's CA has signed it for this node.
 func (n issuer) listOldServingNames() []string {
-	old := n.readCerts(n.pkiPath(servingLeaf + ".crt"))
-	if len(old) == 0 || !pemcert.VerifyChain(old, n.readCerts(n.pkiPath("ca.crt"))) {
+	old := n.certs.readCerts(n.certs.pkiPath(servingLeaf + ".crt"))
+	if len(old) == 0 || !pemcert.VerifyChain(old, n.certs.readCerts(n.certs.pkiPath("ca.crt"))) {
 		return nil
 	}
 	sole := slices.DeleteFunc(n.listOwnNames(), n.isNameOfPeer)
@@ -250,7 +229,7 @@ func (n issuer) listDialledBy(client *node) []string {
 	var names []string
 	for _, r := range client.References() {
 		f, _ := client.File(r.Path)
-		if f.Credentials == nil || f.Credentials.Kubeconfig == nil || client.isBlamed(r.Path) {
+		if f.Credentials == nil || f.Credentials.Kubeconfig == nil || client.certs.isBlamed(r.Path) {
 			continue
 		}
 		for _, host := range pki.ListHosts(f.Credentials.Kubeconfig.Server) {

@@ -98,12 +98,12 @@ func planRenewal(nodes []*node) Renewal {
 		}
 		reissues := n.issuer().listReissues()
 		replaced := pki.Repair{Certs: reissues}
-		due := slices.DeleteFunc(n.listDue(), func(c DueCert) bool { return replaced.Replaces(n.Name, c.Path) })
+		due := slices.DeleteFunc(n.certs.listDue(), func(c DueCert) bool { return replaced.Replaces(n.Name, c.Path) })
 		r.Count += len(due) + len(reissues)
 		if slices.ContainsFunc(due, func(c DueCert) bool { return c.Method == FromAdmin }) {
 			r.Copies++
 		}
-		if _, expired := n.findExpiredCA(); expired {
+		if _, expired := n.certs.findExpiredCA(); expired {
 			r.Count++
 		}
 		if r.Refusal.Zero() {
@@ -127,9 +127,9 @@ func (n *node) listPods() []string {
 }
 
 // findDue returns the certificate in a file if it has expired or soon will, and is not among etcd's.
-func (n *node) findDue(file string) (controlplane.Cert, bool) {
-	c, ok := n.Cert(file)
-	if !ok || c.NotAfter.IsZero() || slices.ContainsFunc(n.host.Certs, func(e nodeops.CertFacts) bool { return e.Path == c.Path }) {
+func (cs certificates) findDue(file string) (controlplane.Cert, bool) {
+	c, ok := cs.plane.Cert(file)
+	if !ok || c.NotAfter.IsZero() || slices.ContainsFunc(cs.host.Certs, func(e nodeops.CertFacts) bool { return e.Path == c.Path }) {
 		return c, false
 	}
 	ahead := etcdops.CertSoon
@@ -137,16 +137,16 @@ func (n *node) findDue(file string) (controlplane.Cert, bool) {
 		// The kubelet rotates it after 70 to 90% of its lifetime, which may be short (client-go, util/certificate).
 		ahead = min(ahead, c.NotAfter.Sub(c.NotBefore)/10)
 	}
-	return c, n.cluster.facts.Expired(n.host, nodeops.CertFacts{NotAfter: c.NotAfter.Add(-ahead)})
+	return c, cs.facts.Expired(*cs.host, nodeops.CertFacts{NotAfter: c.NotAfter.Add(-ahead)})
 }
 
 // listDue returns the node's due certificates, in the order in which they are renewed.
-func (n *node) listDue() []DueCert {
+func (cs certificates) listDue() []DueCert {
 	var due []DueCert
 	add := func(file, dir string, method Method, name, reader string) {
-		if c, ok := n.findDue(file); ok {
+		if c, ok := cs.findDue(file); ok {
 			due = append(due, DueCert{
-				Path: n.path(path.Join(dir, path.Base(file))), Subject: c.Subject, NotAfter: c.NotAfter, Method: method, Name: name, Reader: reader,
+				Path: cs.path(path.Join(dir, path.Base(file))), Subject: c.Subject, NotAfter: c.NotAfter, Method: method, Name: name, Reader: reader,
 			})
 		}
 	}
@@ -157,10 +157,10 @@ func (n *node) listDue() []DueCert {
 		}
 		add(r.file, dir, ByKubeadm, kubeadmName(r.file), r.reader)
 	}
-	if n.homeCopiesAdmin() {
+	if cs.homeCopiesAdmin() {
 		add(homeConfig, "/root/.kube", FromAdmin, "/root/"+homeConfig, "")
 	}
-	if n.kubeletCertFile() == kubeletRotated {
+	if cs.kubeletCertFile() == kubeletRotated {
 		add(kubeletRotated, "/var/lib/kubelet/pki", ForKubelet, kubelet, kubelet)
 	} else {
 		add(kubeletConfig, path.Dir(pkiDir), ForKubelet, kubelet, kubelet)
@@ -173,7 +173,7 @@ var nodeUser = regexp.MustCompile(`^system:node:[a-z0-9][a-z0-9.-]*$`)
 
 // explainRefusal returns why the due certificates of the node cannot be renewed; zero if they can.
 func (n *node) explainRefusal(due []DueCert, reissues bool) msg.Msg {
-	if ca, expired := n.findExpiredCA(); expired {
+	if ca, expired := n.certs.findExpiredCA(); expired {
 		return msg.M("kubecerts.ca-expired", "path", ca.Path, "node", n.Name, "date", ca.NotAfter.Format(time.DateOnly), "steps", msg.M("plane.ca-expired.do"))
 	}
 	var signed []string
@@ -182,7 +182,7 @@ func (n *node) explainRefusal(due []DueCert, reissues bool) msg.Msg {
 			signed = append(signed, c.Name)
 		}
 	}
-	if steps := n.explainNoSigner(signed...); !steps.Zero() {
+	if steps := n.certs.explainNoSigner(signed...); !steps.Zero() {
 		return steps
 	}
 	own := slices.IndexFunc(due, func(c DueCert) bool { return c.Method == ForKubelet })
@@ -205,9 +205,9 @@ func (c *cluster) warnOfExpiry() []msg.Msg {
 		if !n.hasKubeadmCerts() {
 			continue
 		}
-		due := n.listDue()
+		due := n.certs.listDue()
 		for _, file := range []string{clusterCA, frontProxyCA} {
-			if ca, ok := n.findDue(file); ok {
+			if ca, ok := n.certs.findDue(file); ok {
 				due = append(due, DueCert{Name: kubeadmName(file), NotAfter: ca.NotAfter})
 			}
 		}

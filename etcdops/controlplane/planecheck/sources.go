@@ -98,7 +98,7 @@ func (n sources) copyFile(culprit invariant.Culprit) []action.Action {
 	default:
 		return nil
 	}
-	return slices.Concat([]action.Action{copied}, n.copyKeyOf(culprit.Path, peers[0]), n.reload(culprit.Readers))
+	return slices.Concat([]action.Action{copied}, n.copyKeyOf(culprit.Path, peers[0]), n.fixes.reload(culprit.Readers))
 }
 
 // copyKeyOf returns the action that replaces the key beside a CA's certificate, if the node has another one and the peer the right one.
@@ -109,7 +109,7 @@ func (n sources) copyKeyOf(cert string, peer *node) []action.Action {
 	if !isCert || own.Credentials == nil || theirs.Credentials == nil || own.Credentials.Key == theirs.Credentials.Key {
 		return nil
 	}
-	if ca := peer.readCerts(peer.path(strings.TrimPrefix(cert, n.host.Root))); len(ca) == 0 || controlplane.IdentifyKey(ca[0].PublicKey) != theirs.Credentials.Key {
+	if ca := peer.certs.readCerts(peer.path(strings.TrimPrefix(cert, n.host.Root))); len(ca) == 0 || controlplane.IdentifyKey(ca[0].PublicKey) != theirs.Credentials.Key {
 		return nil
 	}
 	return []action.Action{{Kind: action.Copy, Path: own.Path, Peer: peer.Name, Source: theirs.Path}}
@@ -132,12 +132,12 @@ func (n sources) issueKubeconfig(culprit invariant.Culprit) []action.Action {
 	args := []string{"init", "phase", "kubeconfig", name, "--apiserver-advertise-address", address, "--apiserver-bind-port", port}
 	for _, other := range n.cluster.nodes {
 		// The endpoint is the server of an intact admin.conf, where that is not the node's own API server.
-		if other.Endpoint != "" && other.Endpoint != other.AdvertisedServer() && !other.isBlamed(other.path("/etc/"+adminConfig)) {
+		if other.Endpoint != "" && other.Endpoint != other.AdvertisedServer() && !other.certs.isBlamed(other.path("/etc/"+adminConfig)) {
 			args = append(args, "--control-plane-endpoint", strings.TrimPrefix(other.Endpoint, "https://"))
 			break
 		}
 	}
-	return append([]action.Action{{Kind: action.Issue, Path: culprit.Path, Args: args}}, n.reload(culprit.Readers)...)
+	return append([]action.Action{{Kind: action.Issue, Path: culprit.Path, Args: args}}, n.fixes.reload(culprit.Readers)...)
 }
 
 // issueKubeletCert returns the actions that replace the kubelet's lost client certificate. kubeadm names a member after
@@ -155,7 +155,7 @@ func (n sources) issueKubeletCert(culprit invariant.Culprit) []action.Action {
 
 // mayIssue reports whether the node's kubeadm can sign a credential, with a CA that is not in doubt.
 func (n sources) mayIssue(name string) bool {
-	return n.host.Platform.Traits().MakesCerts && n.explainNoSigner(name).Zero() && !n.isBlamed(n.pkiPath("ca.crt")) && !n.isBlamed(n.pkiPath("ca.key"))
+	return n.host.Platform.Traits().MakesCerts && n.certs.explainNoSigner(name).Zero() && !n.certs.isBlamed(n.certs.pkiPath("ca.crt")) && !n.certs.isBlamed(n.certs.pkiPath("ca.key"))
 }
 
 // correctServer returns the actions that give a kubeconfig the server which it has on a healthy peer. Without such a peer
@@ -170,7 +170,7 @@ func (n sources) correctServer(culprit invariant.Culprit) []action.Action {
 			servers = append(servers, t.Apply(theirs.Server))
 		}
 	}
-	if kubelets, _ := n.Cert(kubeletConfig); len(servers) == 0 && file == adminConfig && !n.isBlamed(kubelets.Path) {
+	if kubelets, _ := n.Cert(kubeletConfig); len(servers) == 0 && file == adminConfig && !n.certs.isBlamed(kubelets.Path) {
 		servers = append(servers, kubelets.Server)
 	}
 	if len(servers) == 0 && n.serves() {
@@ -179,7 +179,7 @@ func (n sources) correctServer(culprit invariant.Culprit) []action.Action {
 	for _, server := range servers {
 		if server != own.Server && plainURL.MatchString(server) && plainURL.MatchString(own.Server) {
 			edit := editFile(culprit.Path, `s#^\( *server: \).*#\1`+server+"#", "server: "+own.Server, "server: "+server)
-			return append([]action.Action{edit}, n.reload(culprit.Readers)...)
+			return append([]action.Action{edit}, n.fixes.reload(culprit.Readers)...)
 		}
 	}
 	return nil
@@ -210,14 +210,14 @@ func (n sources) namesPeer(d etcdops.Difference) bool {
 		slices.ContainsFunc(peer.Host.Addresses, func(a nodeops.AddressFacts) bool { return strings.Contains(d.PeerValue, a.IP) })
 }
 
-func (n *node) findPeer(d etcdops.Difference) *node {
-	return n.cluster.nodes[slices.IndexFunc(n.cluster.nodes, func(peer *node) bool { return peer.Name == d.Peer })]
+func (c *cluster) findPeer(d etcdops.Difference) *node {
+	return c.nodes[slices.IndexFunc(c.nodes, func(peer *node) bool { return peer.Name == d.Peer })]
 }
 
 // fixLikePeer adds the actions that give a flag or the image its value on the peers, with this node's name and address.
 func (n sources) fixLikePeer(f *etcdops.Cause, d etcdops.Difference) {
 	if n.namesPeer(d) {
-		t, translates := n.translateFrom(n.findPeer(d))
+		t, translates := n.translateFrom(n.cluster.findPeer(d))
 		if d.PeerValue = t.Apply(d.PeerValue); !translates || n.namesPeer(d) {
 			return
 		}
@@ -282,7 +282,7 @@ func (n sources) regenerateManifest(name string) []string {
 		return nil
 	}
 	m, _ := n.cluster.nodes[source].Manifest(controlplane.APIServer)
-	config := remote.Quote(n.backupOf(n.path("/etc/kubernetes/kubeadm.yaml")))
+	config := remote.Quote(n.fixes.backupOf(n.path("/etc/kubernetes/kubeadm.yaml")))
 	return []string{
 		"kubectl --kubeconfig " + remote.Quote(n.path("/etc/kubernetes/admin.conf")) + " --server " + remote.Quote(server) +
 			" -n kube-system get configmap kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}' > " + config,

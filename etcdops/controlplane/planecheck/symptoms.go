@@ -34,7 +34,7 @@ func (n manifestCheck) checkImage(name string, m controlplane.Manifest) {
 	if len(f.Actions) > 0 || len(failed) == 0 {
 		return
 	}
-	if differs && !n.changesMinor(name, m.Image, n.findPeer(d)) {
+	if differs && !n.manifests.changesMinor(name, m.Image, n.cluster.findPeer(d).manifests) {
 		n.sources().fixLikePeer(f, d)
 	}
 	if len(f.Actions) == 0 {
@@ -42,7 +42,7 @@ func (n manifestCheck) checkImage(name string, m controlplane.Manifest) {
 	}
 	if len(f.Actions) == 0 && differs { // Another minor version is the last resort.
 		n.sources().fixLikePeer(f, d)
-		f.Declare(n.declareVersion(name, m.Image, n.findPeer(d))...)
+		f.Declare(n.manifests.declareVersion(name, m.Image, n.cluster.findPeer(d).manifests)...)
 	}
 }
 

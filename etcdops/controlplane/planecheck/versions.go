@@ -22,11 +22,11 @@ func parseMinor(image string) (minor, major string) {
 
 // listMinors returns the minor versions of Kubernetes on the node, without that of one component. The tag of an image that
 // the node lacks may be a typo, and does not count.
-func (n *node) listMinors(except string) []string {
+func (ms manifests) listMinors(except string) []string {
 	var minors []string
 	for _, name := range allComponents {
-		m, _ := n.Manifest(name)
-		if minor, _ := parseMinor(m.Image); minor != "" && name != except && !slices.Contains(n.Details.WithoutImage, name) {
+		m, _ := ms.plane.Manifest(name)
+		if minor, _ := parseMinor(m.Image); minor != "" && name != except && !slices.Contains(ms.plane.Details.WithoutImage, name) {
 			minors = append(minors, minor)
 		}
 	}
@@ -36,11 +36,11 @@ func (n *node) listMinors(except string) []string {
 
 // changesMinor reports whether a component gets another minor version with a peer's image. own is its image so far, if
 // that is known.
-func (n *node) changesMinor(name, own string, peer *node) bool {
-	theirs, _ := peer.Manifest(name)
+func (ms manifests) changesMinor(name, own string, peer manifests) bool {
+	theirs, _ := peer.plane.Manifest(name)
 	next, nextMajor := parseMinor(theirs.Image)
 	was, wasMajor := parseMinor(own)
-	others := n.listMinors(name)
+	others := ms.listMinors(name)
 	switch {
 	case next == "" || was == next:
 		return false
@@ -54,11 +54,11 @@ func (n *node) changesMinor(name, own string, peer *node) bool {
 }
 
 // declareVersion returns the side effect of giving a component a peer's image, if it has one.
-func (n *node) declareVersion(name, own string, peer *node) []sideeffect.Effect {
-	if !n.changesMinor(name, own, peer) {
+func (ms manifests) declareVersion(name, own string, peer manifests) []sideeffect.Effect {
+	if !ms.changesMinor(name, own, peer) {
 		return nil
 	}
-	theirs, _ := peer.Manifest(name)
+	theirs, _ := peer.plane.Manifest(name)
 	next, _ := parseMinor(theirs.Image)
-	return []sideeffect.Effect{sideeffect.New(sideeffect.MinorVersion, n.Name, "version", "name", name, "version", next, "peer", peer.Name)}
+	return []sideeffect.Effect{sideeffect.New(sideeffect.MinorVersion, ms.plane.Name, "version", "name", name, "version", next, "peer", peer.plane.Name)}
 }

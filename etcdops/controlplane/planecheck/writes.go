@@ -91,7 +91,7 @@ func (c *cluster) checkRefusal() []etcdops.Cause {
 	if layout := n.host.Platform.Traits().Distro; layout != nil {
 		kubectl = "kubectl --kubeconfig " + remote.Quote(n.host.Distro.Path(layout.Kubeconfig))
 	}
-	saved := remote.Quote(n.backupOf(n.path("/root/" + run.Refuser.Resource + ".yaml")))
+	saved := remote.Quote(n.fixes.backupOf(n.path("/root/" + run.Refuser.Resource + ".yaml")))
 	remove := kubectl + " get " + remote.Quote(object) + " -o yaml > " + saved + " && " + kubectl + " delete " + remote.Quote(object)
 	args := []any{"kind", run.Kind, "object", object, "node", n.Name, "kubectl", kubectl, "remove", remove, "recreate", kubectl + " create -f " + saved}
 	f := etcdops.Cause{
