@@ -113,7 +113,7 @@ func seenBefore(ctx context.Context, h nodeops.Host, conn remote.Conn, path stri
 	if len(known) == 0 {
 		return nodeops.Snapshot{}, false
 	}
-	sum, err := h.SumFile(ctx, conn, path)
+	sum, err := h.Snapshots().SumFile(ctx, conn, path)
 	if err != nil {
 		return nodeops.Snapshot{}, false
 	}

@@ -51,7 +51,7 @@ func (p *NodePrograms) InspectSnapshot(ctx context.Context, conn remote.Conn, h 
 	x, err := callAgent(ctx, p, conn, h, request, callLimits{timeout: nodeops.BulkTimeout})
 	if errors.Is(err, nodeops.ErrNoProgram) {
 		h.Facts.Versions.Own.Why = nodeops.ExplainError(err)
-		return h.InspectSnapshot(ctx, conn, file, tag)
+		return h.Snapshots().InspectSnapshot(ctx, conn, file, tag)
 	}
 	var failed *remote.ExitError
 	switch {
@@ -63,7 +63,7 @@ func (p *NodePrograms) InspectSnapshot(ctx context.Context, conn remote.Conn, h 
 	}
 	nodeops.ApplyInspection(&s, x)
 	p.on(s.Node).keepInspected(x)
-	owner, err := h.SnapshotOwner(s.File())
+	owner, err := h.Snapshots().SnapshotOwner(s.File())
 	if err != nil || x.Problem == etcddb.ProblemAbsent {
 		return s, err
 	}

@@ -53,15 +53,15 @@ func TestRestoreWithTheBuilders(t *testing.T) {
 	snapshot := h.Path("/tmp/" + name)
 	cmd, err := h.Etcdctl().SnapshotSave(snapshot)
 	c.run("master-1", cmd, err)
-	s, err := h.InspectSnapshot(t.Context(), c.conns["master-1"], snapshot, tag)
+	s, err := h.Snapshots().InspectSnapshot(t.Context(), c.conns["master-1"], snapshot, tag)
 	if err != nil || s.Error != "" || s.Hash != nodeops.HashOK || s.Revision != 21 || s.TotalKeys != 20 || s.SHA256 != s.ContentSHA256 {
 		t.Fatalf("inspected %+v, %v", s, err)
 	}
-	if again, err := h.InspectSnapshot(t.Context(), c.conns["master-1"], snapshot, tag); err != nil || again.SHA256 != s.SHA256 {
+	if again, err := h.Snapshots().InspectSnapshot(t.Context(), c.conns["master-1"], snapshot, tag); err != nil || again.SHA256 != s.SHA256 {
 		t.Fatalf("looking at the snapshot changed it: %+v, %v", again, err)
 	}
 	archive(t, snapshot+".tar.gz", entry{"opt/backup/" + name, '0', read(t, snapshot)})
-	packed, err := h.InspectSnapshot(t.Context(), c.conns["master-1"], snapshot+".tar.gz", tag)
+	packed, err := h.Snapshots().InspectSnapshot(t.Context(), c.conns["master-1"], snapshot+".tar.gz", tag)
 	if err != nil || packed.Error != "" || packed.Hash != nodeops.HashOK || packed.ContentSHA256 != s.SHA256 || packed.SHA256 == s.SHA256 {
 		t.Fatalf("inspected %+v, %v", packed, err)
 	}
@@ -71,7 +71,7 @@ func TestRestoreWithTheBuilders(t *testing.T) {
 	bad := []byte(read(t, snapshot))
 	bad[len(bad)/2] ^= 1
 	write(t, h.Path("/tmp/bad.db"), string(bad))
-	if b, err := h.InspectSnapshot(t.Context(), c.conns["master-1"], h.Path("/tmp/bad.db"), tag); err != nil || b.Hash != nodeops.HashBad {
+	if b, err := h.Snapshots().InspectSnapshot(t.Context(), c.conns["master-1"], h.Path("/tmp/bad.db"), tag); err != nil || b.Hash != nodeops.HashBad {
 		t.Errorf("a flipped bit: %+v, %v", b, err)
 	}
 	if f := c.collect(); len(f.Nodes[0].Snapshots) != 3 || len(f.Nodes[0].Runs) != 0 {
@@ -103,7 +103,7 @@ func TestRestoreWithTheBuilders(t *testing.T) {
 		}
 		// Sound, but not the snapshot that was meant.
 		restore.Sum = strings.Repeat("0", 64)
-		cmd, err = h.RestoreSnapshot(restore)
+		cmd, err = h.Restorer().RestoreSnapshot(restore)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -111,7 +111,7 @@ func TestRestoreWithTheBuilders(t *testing.T) {
 		if err != nil || other.Exit != 1 || !strings.Contains(string(other.Stderr), s.SHA256) {
 			t.Fatalf("another snapshot than meant: status %d, %v: %s", other.Exit, err, other.Stderr)
 		}
-		cmd, err = h.PlaceRestored(h.Facts.Data, tag)
+		cmd, err = h.Restorer().PlaceRestored(h.Facts.Data, tag)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -123,7 +123,7 @@ func TestRestoreWithTheBuilders(t *testing.T) {
 		flipped := []byte(text)
 		flipped[len(flipped)/2] ^= 1
 		write(t, file, string(flipped))
-		cmd, err = h.RestoreSnapshot(restore)
+		cmd, err = h.Restorer().RestoreSnapshot(restore)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -138,7 +138,7 @@ func TestRestoreWithTheBuilders(t *testing.T) {
 			t.Fatalf("another end: status %d, %v: %s", other.Exit, err, other.Stderr)
 		}
 		write(t, file, text)
-		cmd, err = h.RestoreSnapshot(restore)
+		cmd, err = h.Restorer().RestoreSnapshot(restore)
 		for _, want := range []string{"restored", "already"} {
 			if out := c.run(n.Name, cmd, err); scriptResult(out) != want {
 				t.Fatalf("%s: %s, want %s", n.Name, out, want)
@@ -147,7 +147,7 @@ func TestRestoreWithTheBuilders(t *testing.T) {
 		if _, err := os.Stat(h.Facts.Data.Path); !os.IsNotExist(err) {
 			t.Fatalf("the final directory is there before its time: %v", err)
 		}
-		cmd, err = h.PlaceRestored(h.Facts.Data, tag)
+		cmd, err = h.Restorer().PlaceRestored(h.Facts.Data, tag)
 		c.run(n.Name, cmd, err)
 		cmd, err = h.Settings().Set(map[string]string{
 			"ETCD_INITIAL_CLUSTER_STATE": "new", "ETCD_INITIAL_CLUSTER_TOKEN": "k8s_etcd-" + tag,
@@ -178,7 +178,7 @@ func TestRestoreKeepsAFailedTry(t *testing.T) {
 	h := hosts(t, c.collect())["master-1"]
 	c.kill("master-1")
 	write(t, h.Path("/tmp/no.db"), strings.Repeat("x", 1024))
-	cmd, err := h.RestoreSnapshot(nodeops.Restore{
+	cmd, err := h.Restorer().RestoreSnapshot(nodeops.Restore{
 		Snapshot: h.Path("/tmp/no.db"), Name: "etcd1", PeerURLs: h.Facts.Env.PeerURLs(),
 		InitialCluster: h.Facts.Env.InitialCluster(), Token: "t", Tag: "t",
 	})

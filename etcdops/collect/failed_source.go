@@ -93,7 +93,7 @@ func (r copyReader) hasSameChecksum(ctx context.Context, f etcdops.Facts, file e
 	}
 	h := r.access.host(n)
 	if file.Condition != etcddb.Whole {
-		sum, err := h.SumFile(ctx, conn, file.Path)
+		sum, err := h.Snapshots().SumFile(ctx, conn, file.Path)
 		return err != nil && samePlace || err == nil && sum.SHA256 == was.SHA256
 	}
 	now, err := r.access.programs.InspectSnapshot(ctx, conn, h, file.Path, f.CollectedAt.UTC().Format("20060102-150405"))

@@ -40,7 +40,7 @@ func TestFaultDiskFullDuringRestore(t *testing.T) {
 	}
 	write(t, filepath.Join(h.Facts.Data.Path, "member", "old"), "old data")
 	before := listing(t, h.Facts.Data.Path)
-	restore, err := h.RestoreSnapshot(nodeops.Restore{
+	restore, err := h.Restorer().RestoreSnapshot(nodeops.Restore{
 		Snapshot: snapshot, Name: "etcd1", PeerURLs: h.Facts.Env.PeerURLs(),
 		InitialCluster: h.Facts.Env.InitialCluster(), Token: "t", Tag: tag,
 	})
@@ -51,7 +51,7 @@ func TestFaultDiskFullDuringRestore(t *testing.T) {
 	if err != nil || res.Exit == 0 || !strings.Contains(string(res.Stdout)+string(res.Stderr), "no space left") {
 		t.Fatalf("status %d, %v: %s%s", res.Exit, err, res.Stdout, res.Stderr)
 	}
-	place, err := h.PlaceRestored(h.Facts.Data, tag)
+	place, err := h.Restorer().PlaceRestored(h.Facts.Data, tag)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -55,7 +55,7 @@ func (a *nodeAccess) readLog(ctx context.Context, n nodeops.NodeFacts) nodeops.L
 	ctx, cancel := context.WithTimeout(ctx, nodeops.ProbeTimeout)
 	defer cancel()
 	end, err := ReadLogEnd(func(whole bool) (remote.Result, error) {
-		cmd, err := a.host(n).LogEnd("", whole)
+		cmd, err := a.host(n).Restorer().LogEnd("", whole)
 		if err != nil {
 			return remote.Result{}, err
 		}

@@ -25,7 +25,7 @@ func TestLogEndIsTheSameWithoutCmp(t *testing.T) {
 		dir := t.TempDir()
 		content := append(bytes.Repeat([]byte{1}, written), make([]byte, size-written)...)
 		testkit.Must(t, os.WriteFile(filepath.Join(dir, "0000000000000000-0000000000000000.wal"), content, 0o600))
-		command, err := nodeops.Host{Facts: nodeops.NodeFacts{WAL: nodeops.DirFacts{Path: dir}}}.LogEnd("", false)
+		command, err := nodeops.Host{Facts: nodeops.NodeFacts{WAL: nodeops.DirFacts{Path: dir}}}.Restorer().LogEnd("", false)
 		testkit.Must(t, err)
 		run := func(path string) []byte {
 			result, err := (&localConn{env: []string{"PATH=" + path}}).Run(t.Context(), command, remote.Streams{})

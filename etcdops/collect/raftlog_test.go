@@ -34,7 +34,7 @@ func readLogOf(t testing.TB, conn remote.Conn, h nodeops.Host, tag string) (end 
 	t.Helper()
 	end, err = ReadLogEnd(func(whole bool) (remote.Result, error) {
 		asked++
-		c, err := h.LogEnd(tag, whole)
+		c, err := h.Restorer().LogEnd(tag, whole)
 		if err != nil {
 			return remote.Result{}, err
 		}
@@ -54,7 +54,7 @@ func markLogOf(t testing.TB, conn remote.Conn, h nodeops.Host, tag string, end L
 	if record == "" {
 		return
 	}
-	c, err := h.MarkLog(tag, end.File, fmt.Sprint(end.Offset), record)
+	c, err := h.Restorer().MarkLog(tag, end.File, fmt.Sprint(end.Offset), record)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -228,7 +228,7 @@ func TestLastWriteSurvivesACrash(t *testing.T) {
 		h, conn := hosts(t, f)[newest], c.conns[newest]
 		cmd, err := h.MakeRunDir(tag)
 		c.run(newest, cmd, err)
-		cmd, err = h.CopyData(tag)
+		cmd, err = h.Restorer().CopyData(tag)
 		c.run(newest, cmd, err)
 		end, _, err := readLogOf(t, conn, h, tag)
 		if err != nil || end.LogFacts != furthest {
@@ -237,9 +237,9 @@ func TestLastWriteSurvivesACrash(t *testing.T) {
 		markLogOf(t, conn, h, tag, end)
 		saved += end.Unconfirmed()
 		file := filepath.Join(h.RunDir(tag), "salvaged.db")
-		cmd, err = h.SalvageSnapshot(tag, file, 2*time.Minute)
+		cmd, err = h.Restorer().SalvageSnapshot(tag, file, 2*time.Minute)
 		c.run(newest, cmd, err)
-		s, err := h.InspectSnapshot(t.Context(), conn, file, tag)
+		s, err := h.Snapshots().InspectSnapshot(t.Context(), conn, file, tag)
 		if err != nil || s.Error != "" || s.Revision < last {
 			t.Errorf("crash %d: the last confirmed write has revision %d, saved is %+v, %v", i+1, last, s, err)
 		}

@@ -37,7 +37,7 @@ func TestSalvageWithTheBuilders(t *testing.T) {
 	h, conn := hosts(t, c.collect())["master-1"], c.conns["master-1"]
 	cmd, err := h.MakeRunDir(tag)
 	c.run("master-1", cmd, err)
-	copyData, err := h.CopyData(tag)
+	copyData, err := h.Restorer().CopyData(tag)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,7 +60,7 @@ func TestSalvageWithTheBuilders(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	save, err := h.SalvageSnapshot(tag, file, 2*time.Minute)
+	save, err := h.Restorer().SalvageSnapshot(tag, file, 2*time.Minute)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,7 +83,7 @@ func TestSalvageWithTheBuilders(t *testing.T) {
 	if err := res.Check("master-1", save); err != nil {
 		t.Fatalf("%v\n%s", err, res.Stderr)
 	}
-	s, err := h.InspectSnapshot(t.Context(), conn, file, tag)
+	s, err := h.Snapshots().InspectSnapshot(t.Context(), conn, file, tag)
 	if err != nil || s.Error != "" || s.Hash != nodeops.HashOK || s.TotalKeys != 10 {
 		t.Errorf("salvaged %+v, %v", s, err)
 	}
@@ -108,9 +108,9 @@ func TestSalvageQuotesWhyEtcdCrashed(t *testing.T) {
 	write(t, filepath.Join(h.Facts.Data.Path, "member/snap/db"), strings.Repeat("x", 1<<16))
 	cmd, err := h.MakeRunDir(tag)
 	c.run("master-1", cmd, err)
-	cmd, err = h.CopyData(tag)
+	cmd, err = h.Restorer().CopyData(tag)
 	c.run("master-1", cmd, err)
-	cmd, err = h.SalvageSnapshot(tag, filepath.Join(h.RunDir(tag), "salvaged.db"), time.Minute)
+	cmd, err = h.Restorer().SalvageSnapshot(tag, filepath.Join(h.RunDir(tag), "salvaged.db"), time.Minute)
 	testkit.Must(t, err)
 	res, err := c.conns["master-1"].Run(t.Context(), cmd, remote.Streams{})
 	testkit.Must(t, err)

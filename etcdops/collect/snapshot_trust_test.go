@@ -74,7 +74,7 @@ func TestPlantedSnapshotIsNeverChosenByItself(t *testing.T) {
 	}
 	h := nodeops.Host{Facts: n}
 	for file, want := range map[string]string{name(3): "", name(9): "owner", name(8): "mode", name(10): "link"} {
-		c, err := h.SnapshotOwner(filepath.Join(tmp, file))
+		c, err := h.Snapshots().SnapshotOwner(filepath.Join(tmp, file))
 		if err != nil {
 			t.Fatal(err)
 		}

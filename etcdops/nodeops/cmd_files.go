@@ -92,7 +92,7 @@ func (h Host) FileSHA256(files ...string) (remote.Command, error) {
 
 // CheckSnapshot checks that a snapshot ends with a hash (size % 512 == 32) and that the hash is correct, which etcdutl
 // snapshot status does not. It also prints the file's size and SHA-256. ParseCheckSnapshot parses the output.
-func (h Host) CheckSnapshot(file string) (remote.Command, error) {
+func (h Snapshots) CheckSnapshot(file string) (remote.Command, error) {
 	c := script.Command("check-snapshot.sh", remote.Read, BulkTimeout, msg.M("command.check-snapshot", "path", file), file)
 	return c, script.CheckPath(file)
 }

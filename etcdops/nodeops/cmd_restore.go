@@ -15,6 +15,13 @@ import (
 	"github.com/novatui/novatui/remote/script"
 )
 
+// Restorer builds the commands that make a new data directory beside the old one, from a snapshot or from a copy of the
+// member's data.
+type Restorer struct{ Host }
+
+// Restorer returns the command builder for a restore on the node.
+func (h Host) Restorer() Restorer { return Restorer{h} }
+
 // Restore holds the parameters for restoring a snapshot as a member's data.
 type Restore struct {
 	// Snapshot is the uncompressed .db file on the node.
@@ -42,7 +49,7 @@ func StagingPath(d DirFacts, tag string) string { return AsidePath(d, tag) + ".n
 
 // Withdraw removes what an abandoned restore has staged: the staging directories and the run directory with its copy of
 // the snapshot, none of which etcd has used. It refuses once the run has moved any data to a backup.
-func (h Host) Withdraw(tag string) (remote.Command, error) {
+func (h Restorer) Withdraw(tag string) (remote.Command, error) {
 	args, err := []string{h.Path(script.Dir), tag}, script.CheckTag(tag)
 	for _, d := range h.StateDirs() {
 		args = append(args, StagingPath(d, tag))
@@ -57,7 +64,7 @@ func (h Host) Withdraw(tag string) (remote.Command, error) {
 //
 // If an earlier attempt completed, it reports that and changes nothing; an incomplete one is renamed to ….failed-N. If
 // the snapshot does not match Restore.Sum, the staging directory gets no completion marker and is never used.
-func (h Host) RestoreSnapshot(r Restore) (remote.Command, error) {
+func (h Restorer) RestoreSnapshot(r Restore) (remote.Command, error) {
 	tool, err := h.Facts.Versions.SnapshotTool()
 	if err != nil {
 		return remote.Command{}, err
@@ -154,7 +161,7 @@ func (r Restore) validateCluster() error {
 
 // PlaceRestored renames a staging directory to d, which must be absent or empty; a mount point must hold none of the
 // staged entries. Call it for each of StateDirs. If the rename is already done, the command reports that.
-func (h Host) PlaceRestored(d DirFacts, tag string) (remote.Command, error) {
+func (h Restorer) PlaceRestored(d DirFacts, tag string) (remote.Command, error) {
 	c := script.Command("place.sh", remote.Change, fileTimeout, msg.M("command.place", "path", d.Path),
 		StagingPath(d, tag), d.Actual(), formatBool(d.MountPoint))
 	return detach(c), cmp.Or(h.ValidateDataDir(d.Path), h.ValidateDataDir(d.Actual()), script.CheckTag(tag))
@@ -162,7 +169,7 @@ func (h Host) PlaceRestored(d DirFacts, tag string) (remote.Command, error) {
 
 // SnapshotStatus prints the status of an uncompressed snapshot as JSON, using the node's snapshot tool. It does not
 // verify the hash. ParseSnapshotStatus parses the output.
-func (h Host) SnapshotStatus(file string) (remote.Command, error) {
+func (h Snapshots) SnapshotStatus(file string) (remote.Command, error) {
 	tool, err := h.Facts.Versions.SnapshotTool()
 	program, missing := h.Tool(tool)
 	return remote.Command{
@@ -173,7 +180,7 @@ func (h Host) SnapshotStatus(file string) (remote.Command, error) {
 
 // CopyData copies a stopped member's data (and separate WAL) to a new directory in the run directory, for work that
 // must not touch the original. It refuses while a process has the original open, and reports an already complete copy.
-func (h Host) CopyData(tag string) (remote.Command, error) {
+func (h Restorer) CopyData(tag string) (remote.Command, error) {
 	wal := ""
 	if h.copiesWAL() {
 		wal = h.Facts.WAL.Actual()
@@ -184,11 +191,11 @@ func (h Host) CopyData(tag string) (remote.Command, error) {
 }
 
 // copiesWAL reports whether CopyData has to copy the WAL separately.
-func (h Host) copiesWAL() bool { return h.SeparateWAL() || h.innerWAL() != defaultWALDir }
+func (h Restorer) copiesWAL() bool { return h.SeparateWAL() || h.innerWAL() != defaultWALDir }
 
 // CopiedWALDir returns the directory to which CopyData copies the WAL.
 func CopiedWALDir(h Host, tag string) string {
-	if h.copiesWAL() {
+	if h.Restorer().copiesWAL() {
 		return path.Join(h.RunDir(tag), "salvage", "wal")
 	}
 	return path.Join(h.RunDir(tag), "salvage", "data", "member", "wal")
@@ -198,10 +205,10 @@ func CopiedWALDir(h Host, tag string) string {
 // output. If the tail is inconclusive, set whole to get the entire last file, up to 64 MB before compression. The WAL
 // holds Kubernetes objects, including secrets, so the command is quiet: it appears in no transcript or journal, and its
 // output is not stored.
-func (h Host) LogEnd(tag string, whole bool) (remote.Command, error) {
+func (h Restorer) LogEnd(tag string, whole bool) (remote.Command, error) {
 	dir, most, timeout, output := h.Facts.WAL.Actual(), logTail, ProbeTimeout, 4*logTail
 	if tag != "" {
-		dir = CopiedWALDir(h, tag)
+		dir = CopiedWALDir(h.Host, tag)
 	}
 	if whole {
 		most, timeout, output = 0, BulkTimeout, 2*MaxLogFile
@@ -216,7 +223,7 @@ const logTail = 256 << 10
 
 // MarkLog writes a record after the last intact one in the WAL that CopyData copied. file, offset and record come from
 // LogEnd, or are slots.
-func (h Host) MarkLog(tag, file, offset, record string) (remote.Command, error) {
+func (h Restorer) MarkLog(tag, file, offset, record string) (remote.Command, error) {
 	c := script.Command("mark-log.sh", remote.Change, BulkTimeout, msg.M("command.mark-log"),
 		path.Join(h.RunDir(tag), "salvage"), file, offset, record)
 	return c, script.CheckTag(tag)
@@ -225,17 +232,17 @@ func (h Host) MarkLog(tag, file, offset, record string) (remote.Command, error) 
 // SalvageSnapshot starts etcd with --force-new-cluster on the copy that CopyData made, out of reach of the node's other
 // users, saves a snapshot to file, stops etcd and verifies that it has exited. The copy cannot be reused afterwards.
 // limit is the timeout for all of this.
-func (h Host) SalvageSnapshot(tag, file string, limit time.Duration) (remote.Command, error) {
+func (h Restorer) SalvageSnapshot(tag, file string, limit time.Duration) (remote.Command, error) {
 	return h.buildSalvageCommand("salvage.sh", tag, file, limit)
 }
 
 // SalvageDatabase is like SalvageSnapshot for data with authentication enabled. It needs no etcd user: the snapshot is
 // made from the database file, after etcd has applied its WAL and stopped.
-func (h Host) SalvageDatabase(tag, file string, limit time.Duration) (remote.Command, error) {
+func (h Restorer) SalvageDatabase(tag, file string, limit time.Duration) (remote.Command, error) {
 	return h.buildSalvageCommand("salvage-auth.sh", tag, file, limit)
 }
 
-func (h Host) buildSalvageCommand(scriptName, tag, file string, limit time.Duration) (remote.Command, error) {
+func (h Restorer) buildSalvageCommand(scriptName, tag, file string, limit time.Duration) (remote.Command, error) {
 	etcd, err := h.Tool("etcd")
 	etcdctl, missing := h.Tool("etcdctl")
 	err = cmp.Or(err, missing)

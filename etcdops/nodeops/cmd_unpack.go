@@ -67,7 +67,7 @@ func IsArchive(p string) bool {
 //
 // Unpack uses the agent if the node can run it (ToolVersions.Own). Otherwise it uses gzip and tar, and for other
 // formats returns an error with the manual command. Neither way verifies the result, so set Restore.Sum.
-func (h Host) Unpack(p Packed, dest string) (remote.Command, error) {
+func (h Snapshots) Unpack(p Packed, dest string) (remote.Command, error) {
 	err := cmp.Or(script.CheckPath(dest), p.validate())
 	own, from := h.Facts.Versions.Own, p.Path
 	if p.Arrives {
@@ -133,7 +133,7 @@ func (p Packed) explainManualUnpack(why msg.Msg) error {
 }
 
 // PlainPath returns the path of a snapshot's .db file: file itself or, for an archive, a path in the run directory.
-func (h Host) PlainPath(file, tag string) string {
+func (h Snapshots) PlainPath(file, tag string) string {
 	packing, name := detectCompression(path.Base(file))
 	if packing == etcddb.Plain {
 		return file

@@ -15,8 +15,14 @@ import (
 	"github.com/novatui/novatui/remote/script"
 )
 
+// Snapshots builds the commands that check and unpack a snapshot file on a node.
+type Snapshots struct{ Host }
+
+// Snapshots returns the command builder for the node's snapshot files.
+func (h Host) Snapshots() Snapshots { return Snapshots{h} }
+
 // InspectCommands returns the commands that InspectSnapshot runs, in order. They change only the run directory.
-func (h Host) InspectCommands(file, tag string) ([]remote.Command, error) {
+func (h Snapshots) InspectCommands(file, tag string) ([]remote.Command, error) {
 	var cs []remote.Command
 	add := func(c remote.Command, err error) error {
 		cs = append(cs, c)
@@ -34,7 +40,7 @@ func (h Host) InspectCommands(file, tag string) ([]remote.Command, error) {
 }
 
 // SnapshotOwner returns the command that prints the owners of a snapshot and its parent directories.
-func (h Host) SnapshotOwner(file string) (remote.Command, error) {
+func (h Snapshots) SnapshotOwner(file string) (remote.Command, error) {
 	c := script.Command("owner.sh", remote.Read, fileTimeout, msg.M("command.stat", "path", file), file)
 	return c, script.CheckPath(file)
 }
@@ -44,7 +50,7 @@ const inspectTag = "-look"
 
 // Discard returns the command that removes what an inspection wrote to the run directory of tag, which never holds the
 // snapshot itself. The command accepts only inspection tags.
-func (h Host) Discard(file, tag string) (remote.Command, error) {
+func (h Snapshots) Discard(file, tag string) (remote.Command, error) {
 	c := script.Command("discard.sh", remote.Change, fileTimeout, msg.M("command.discard", "path", h.RunDir(tag)),
 		h.Path(script.Dir), tag, path.Base(h.PlainPath(file, tag)))
 	return c, cmp.Or(script.CheckTag(tag), script.CheckPath(file))
@@ -53,7 +59,7 @@ func (h Host) Discard(file, tag string) (remote.Command, error) {
 // InspectSnapshot inspects a snapshot with the node's own tools, for nodes where the agent cannot run (see
 // NodePrograms.InspectSnapshot). It unpacks an archive into a separate run directory named after tag and removes that
 // even on failure. It returns an error if the node cannot be queried; an unreadable file is reported in Snapshot.Error.
-func (h Host) InspectSnapshot(ctx context.Context, conn remote.Conn, file, tag string) (Snapshot, error) {
+func (h Snapshots) InspectSnapshot(ctx context.Context, conn remote.Conn, file, tag string) (Snapshot, error) {
 	tag += inspectTag
 	s := NewSnapshot(h.Facts.Node, file)
 	s.Packing, _ = detectCompression(file)
@@ -69,7 +75,7 @@ func (h Host) InspectSnapshot(ctx context.Context, conn remote.Conn, file, tag s
 		res, runErr := conn.Run(ctx, c, remote.Streams{})
 		cancel()
 		if runErr == nil {
-			runErr = s.applyResult(h, h.PlainPath(file, tag), c, res)
+			runErr = s.applyResult(h.Host, h.PlainPath(file, tag), c, res)
 		}
 		if runErr != nil && err == nil {
 			err = fmt.Errorf("inspecting %s: %w", file, runErr)
@@ -87,7 +93,7 @@ func (h Host) InspectSnapshot(ctx context.Context, conn remote.Conn, file, tag s
 }
 
 // SumFile returns the size and SHA-256 of a file on the node, or an error if it is missing or unreadable.
-func (h Host) SumFile(ctx context.Context, conn remote.Conn, file string) (Sum, error) {
+func (h Snapshots) SumFile(ctx context.Context, conn remote.Conn, file string) (Sum, error) {
 	c, err := h.FileSHA256(file)
 	if err != nil {
 		return Sum{}, fmt.Errorf("the checksum of %s: %w", file, err)
@@ -110,7 +116,7 @@ func (h Host) SumFile(ctx context.Context, conn remote.Conn, file string) (Sum, 
 // applyResult stores the result of one of InspectCommands in s. plain is the path of the unpacked snapshot.
 func (s *Snapshot) applyResult(h Host, plain string, c remote.Command, res remote.Result) error {
 	same := func(d remote.Command, err error) bool { return err == nil && c.Same(d) }
-	if same(h.SnapshotStatus(plain)) {
+	if same(h.Snapshots().SnapshotStatus(plain)) {
 		// An unreadable snapshot is a result of the inspection, not a failure.
 		info, err := ParseSnapshotStatus(res.Stdout)
 		if err = cmp.Or(res.Check(s.Node, c), err); err != nil {
@@ -123,9 +129,9 @@ func (s *Snapshot) applyResult(h Host, plain string, c remote.Command, res remot
 		return err
 	}
 	switch {
-	case same(h.SnapshotOwner(s.Path)):
+	case same(h.Snapshots().SnapshotOwner(s.Path)):
 		ApplyOwner(s, h, res)
-	case same(h.CheckSnapshot(plain)):
+	case same(h.Snapshots().CheckSnapshot(plain)):
 		check, err := ParseCheckSnapshot(res.Stdout)
 		if err != nil {
 			return err

@@ -18,7 +18,7 @@ func TestBuildersRefuseNonsense(t *testing.T) {
 		Snapshot: "/tmp/s.db", Name: "a", PeerURLs: []string{"https://10.0.0.1:2380"}, Token: "t", Tag: "t",
 		InitialCluster: "a=https://10.0.0.1:2380,b=https://10.0.0.2:2380",
 	}
-	if _, err := h.RestoreSnapshot(restore); err != nil {
+	if _, err := h.Restorer().RestoreSnapshot(restore); err != nil {
 		t.Error(err)
 	}
 	wrong := restore
@@ -38,18 +38,18 @@ func TestBuildersRefuseNonsense(t *testing.T) {
 		"env newline":    func() (remote.Command, error) { return h.Settings().Set(map[string]string{"A": "x\nB=y"}, "t") },
 		"sum":            func() (remote.Command, error) { return h.PutFile("/tmp/x/y", "3", "abc") },
 		"size":           func() (remote.Command, error) { return h.PutFile("/tmp/x/y", "-3", strings.Repeat("a", 64)) },
-		"relative":       func() (remote.Command, error) { return h.CheckSnapshot("s.db") },
-		"wrong peer URL": func() (remote.Command, error) { return h.RestoreSnapshot(wrong) },
-		"sum of restore": func() (remote.Command, error) { r := restore; r.Sum = "abc"; return h.RestoreSnapshot(r) },
+		"relative":       func() (remote.Command, error) { return h.Snapshots().CheckSnapshot("s.db") },
+		"wrong peer URL": func() (remote.Command, error) { return h.Restorer().RestoreSnapshot(wrong) },
+		"sum of restore": func() (remote.Command, error) { r := restore; r.Sum = "abc"; return h.Restorer().RestoreSnapshot(r) },
 		"sum skipped": func() (remote.Command, error) {
 			r := restore
 			r.EtcdSum, r.SkipHashCheck = strings.Repeat("a", 64), true
-			return h.RestoreSnapshot(r)
+			return h.Restorer().RestoreSnapshot(r)
 		},
 		"no sum": func() (remote.Command, error) {
-			return h.Unpack(Packed{Path: "/tmp/a", Arrives: true, MaxBytes: 1}, "/tmp/x/y")
+			return h.Snapshots().Unpack(Packed{Path: "/tmp/a", Arrives: true, MaxBytes: 1}, "/tmp/x/y")
 		},
-		"no time to salvage": func() (remote.Command, error) { return h.SalvageSnapshot("t", "/tmp/s.db", 20*time.Second) },
+		"no time to salvage": func() (remote.Command, error) { return h.Restorer().SalvageSnapshot("t", "/tmp/s.db", 20*time.Second) },
 	} {
 		if c, err := fn(); err == nil {
 			t.Errorf("%s: taken: %s", what, c.Line())

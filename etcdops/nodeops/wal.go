@@ -11,14 +11,14 @@ import (
 )
 
 // StagedLog returns the command that prints the WAL that RestoreSnapshot staged. ParseRestoredLog parses its output.
-func (h Host) StagedLog(tag string) (remote.Command, error) {
+func (h Restorer) StagedLog(tag string) (remote.Command, error) {
 	dir := h.stagedLogDir(tag)
 	c := script.Command("log-end.sh", remote.Read, ProbeTimeout, msg.M("command.log-end", "path", dir), LogMark, dir, strconv.Itoa(logTail))
 	c.Quiet, c.MaxOutput = true, 4*logTail
 	return c, cmp.Or(script.CheckTag(tag), script.CheckPath(dir))
 }
 
-func (h Host) stagedLogDir(tag string) string {
+func (h Restorer) stagedLogDir(tag string) string {
 	if h.SeparateWAL() {
 		return StagingPath(h.Facts.WAL, tag)
 	}
@@ -27,7 +27,7 @@ func (h Host) stagedLogDir(tag string) string {
 
 // WriteStagedLog returns the command that replaces the staged WAL. file and parts come from RestoredLog.Bury, or are
 // slots. The command fails once etcd may have opened the WAL.
-func (h Host) WriteStagedLog(tag, file string, parts ...string) (remote.Command, error) {
+func (h Restorer) WriteStagedLog(tag, file string, parts ...string) (remote.Command, error) {
 	dir := h.stagedLogDir(tag)
 	c := script.Command("write-log.sh", remote.Change, fileTimeout, msg.M("command.write-log", "path", dir), append([]string{dir, file}, parts...)...)
 	return c, cmp.Or(script.CheckTag(tag), h.ValidateDataDir(h.Facts.Data.Path), script.CheckPath(dir))

@@ -100,10 +100,10 @@ func (sb restoreSteps) snapshotOfCopy(node string) engine.Step {
 func (sb restoreSteps) copyAndMark(s engine.Step) engine.Step {
 	node := s.Node
 	h, tag := sb.Host(node), sb.In.Request.Tag
-	copied, copyErr := h.CopyData(tag)
-	end, endErr := h.LogEnd(tag, false)
-	whole, wholeErr := h.LogEnd(tag, true)
-	mark, markErr := h.MarkLog(tag, "@{"+slotLogFile+"}", "@{"+slotLogOffset+"}", "@{"+slotLogRecord+"}")
+	copied, copyErr := h.Restorer().CopyData(tag)
+	end, endErr := h.Restorer().LogEnd(tag, false)
+	whole, wholeErr := h.Restorer().LogEnd(tag, true)
+	mark, markErr := h.Restorer().MarkLog(tag, "@{"+slotLogFile+"}", "@{"+slotLogOffset+"}", "@{"+slotLogRecord+"}")
 	s.Commands = []engine.NodeCommand{sb.On(node, copied, copyErr), sb.On(node, mark, markErr)}
 	s.Checks = []engine.NodeCommand{sb.On(node, end, endErr), sb.On(node, whole, wholeErr)}
 	s.Guards = sb.Guards(sb.In.RequireIdentity([]string{node}), guard.RequireNewestLog(node))
@@ -153,7 +153,7 @@ func markLog(ctx context.Context, x *engine.Exec, node string, mark remote.Comma
 func (sb restoreSteps) salvageCommand(node string) (remote.Command, error) {
 	h := sb.Host(node)
 	if own, _ := sb.In.Facts.Copies.Of(node); own.Auth.Enabled || sb.In.Facts.Auth.Enabled {
-		return h.SalvageDatabase(sb.In.Request.Tag, sb.In.SnapshotPath(node), copyLimit)
+		return h.Restorer().SalvageDatabase(sb.In.Request.Tag, sb.In.SnapshotPath(node), copyLimit)
 	}
-	return h.SalvageSnapshot(sb.In.Request.Tag, sb.In.SnapshotPath(node), copyLimit)
+	return h.Restorer().SalvageSnapshot(sb.In.Request.Tag, sb.In.SnapshotPath(node), copyLimit)
 }

@@ -34,12 +34,12 @@ func (sb restoreSteps) restoreBeside(b nodeops.Snapshot, node string) engine.Ste
 			etcdSum = b.EtcdSum
 		}
 	}
-	restore, err := h.RestoreSnapshot(nodeops.Restore{
+	restore, err := h.Restorer().RestoreSnapshot(nodeops.Restore{
 		Snapshot: stepkit.Snapshot(sb).DatabasePath(b, node), Sum: sum, EtcdSum: etcdSum, Name: n.Env.Name(), PeerURLs: sb.In.ReaddressedEnv(node).PeerURLs(),
 		InitialCluster: sb.In.RestoredCluster(), Token: sb.In.RestoredToken(), Bump: uint64(sb.In.RevisionBump(n)), SkipHashCheck: noHash, Tag: sb.In.Request.Tag, //nolint:gosec // BumpAfter is positive.
 	})
 	staging := nodeops.StagingPath(n.Data, sb.In.Request.Tag)
-	withdraw, withdrawErr := h.Withdraw(sb.In.Request.Tag)
+	withdraw, withdrawErr := h.Restorer().Withdraw(sb.In.Request.Tag)
 	s := engine.Step{
 		ID: planning.StepID("prepare", node), Node: node, Effect: remote.Change,
 		Title: msg.M("step.prepare.title", "path", staging), Why: msg.M("step.prepare.why"), IfItFails: msg.M("step.prepare.fail"),
@@ -67,7 +67,7 @@ func (sb restoreSteps) placeRestored(node string) engine.Step {
 	}
 	var paths []string
 	for _, d := range h.StateDirs() {
-		place, err := h.PlaceRestored(d, sb.In.Request.Tag)
+		place, err := h.Restorer().PlaceRestored(d, sb.In.Request.Tag)
 		s.Commands = append(s.Commands, sb.On(node, place, err))
 		paths = append(paths, d.Actual(), nodeops.StagingPath(d, sb.In.Request.Tag))
 	}
@@ -114,8 +114,8 @@ func (sb restoreSteps) markOldMembersRemoved(node string) []engine.Step {
 		slots[i] = "@{" + names[i] + "}"
 	}
 	file := fmt.Sprintf("restored-log-%d", at)
-	read, readErr := h.StagedLog(tag)
-	write, writeErr := h.WriteStagedLog(tag, "@{"+file+"}", slots...)
+	read, readErr := h.Restorer().StagedLog(tag)
+	write, writeErr := h.Restorer().WriteStagedLog(tag, "@{"+file+"}", slots...)
 	probe := func(ctx context.Context, x *engine.Exec) (collect.RestoredLog, error) {
 		r, err := x.Run(ctx, node, read)
 		if err != nil {
@@ -160,7 +160,7 @@ func (sb restoreSteps) markOldMembersRemoved(node string) []engine.Step {
 func (sb restoreSteps) readAtRest(b nodeops.Snapshot) engine.Step {
 	h := sb.Host(b.Node)
 	check, checkErr := nodeops.HashSnapshot(b.Path)
-	status, statusErr := h.SnapshotStatus(b.Path)
+	status, statusErr := h.Snapshots().SnapshotStatus(b.Path)
 	return noteCorruptSource(engine.Step{
 		ID: planning.StepID("database", b.Node), Node: b.Node, Effect: remote.Read,
 		Title: msg.M("step.database.title", "member", sb.In.Label(b.Node)), Why: msg.M("step.database.why"), IfItFails: msg.M("step.database.fail"),

@@ -133,7 +133,7 @@ func (sb Steps) moveBack(node string) []engine.Step {
 // withdraw takes away what the run has prepared beside the data.
 func (sb Steps) withdraw(node string) engine.Step {
 	h, tag := sb.Host(node), sb.In.Undone.Request.Tag
-	take, err := h.Withdraw(tag)
+	take, err := h.Restorer().Withdraw(tag)
 	paths := []string{h.RunDir(tag)}
 	for _, d := range h.StateDirs() {
 		paths = append(paths, nodeops.StagingPath(d, tag))

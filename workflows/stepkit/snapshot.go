@@ -54,7 +54,7 @@ func (sb Snapshot) SaveWith(node string, commands ...engine.NodeCommand) engine.
 	commands = append([]engine.NodeCommand{sb.On(node, mkdir, mkErr)}, commands...)
 	stat := sb.Stat(node, file)
 	check, checkErr := nodeops.HashSnapshot(file)
-	status, statusErr := h.SnapshotStatus(file)
+	status, statusErr := h.Snapshots().SnapshotStatus(file)
 	saved := func(ctx context.Context, x *engine.Exec) (engine.Probed, error) {
 		found, err := RunStat(ctx, x, stat)
 		if err != nil || !found[file].Exists() {
@@ -127,7 +127,7 @@ func (sb Snapshot) Verify(b nodeops.Snapshot) engine.Step {
 		return s
 	}
 	mkdir, mkErr := h.MakeRunDir(sb.In.Request.Tag)
-	unpack, unpackErr := h.Unpack(toPacked(b, false), db)
+	unpack, unpackErr := h.Snapshots().Unpack(toPacked(b, false), db)
 	stat := sb.Stat(b.Node, db)
 	s.Effect, s.Title, s.Why = remote.Change, msg.M("step.unpack.title", "path", b.File(), "node", b.Node), msg.M("step.unpack.why")
 	s.Commands = []engine.NodeCommand{sb.On(b.Node, mkdir, mkErr), sb.On(b.Node, unpack, unpackErr)}
@@ -204,7 +204,7 @@ func (sb Snapshot) Fetch(b nodeops.Snapshot, node string) engine.Step {
 	read, readErr := src.CatFile(b.File())
 	put, putErr := h.PutFile(dest, formatSize(b), b.SHA256)
 	if b.Archive {
-		put, putErr = h.Unpack(toPacked(b, true), dest)
+		put, putErr = h.Snapshots().Unpack(toPacked(b, true), dest)
 	}
 	stat := sb.Stat(node, dest)
 	sum, sumErr := h.FileSHA256(dest)

@@ -33,7 +33,7 @@ func (sb Snapshot) Upload(b nodeops.Snapshot, node string) engine.Step {
 	file := engine.LocalFile{Path: b.File(), SizeBytes: b.SizeBytes, SHA256: b.SHA256}
 	var s engine.Step
 	if b.Archive {
-		unpack, err := h.Unpack(toPacked(b, true), dest)
+		unpack, err := h.Snapshots().Unpack(toPacked(b, true), dest)
 		s = sb.uploadWith(kind, file, sb.On(node, unpack, err))
 	} else {
 		s = sb.UploadFile(kind, file, node, dest)
