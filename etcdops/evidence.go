@@ -11,6 +11,14 @@ import (
 // certs, ports, status), or the program of the control plane that has logged it.
 type EvidenceSource string
 
+// The kinds of text, which rules can read.
+const (
+	FromLog     EvidenceSource = "log"     // of the member that is judged
+	FromPeers   EvidenceSource = "peers"   // logs of other members
+	FromEtcdctl EvidenceSource = "etcdctl" // what etcdctl and similar tools printed
+	FromUnit    EvidenceSource = "unit"    // the state of the service, as its platform says it
+)
+
 // Evidence is one line that a cause rests on.
 type Evidence struct {
 	Source EvidenceSource `json:"source"`

@@ -118,7 +118,7 @@ func (p causePrinter) writeConsequence(c consequence) {
 	indent := strings.Repeat("  ", c.depth+1)
 	p.b.WriteString(indent + "-> " + remote.OneLine(p.pr.T("cmd.diagnose.consequence", "where", c.where, "title", p.formatTitle(c.Cause), "id", c.ID)) + "\n")
 	// No rule knows the lines of an unknown cause, so its title says nothing of them.
-	if p.isOffline || c.ID == "unknown" && len(c.Evidence) > 0 && c.Evidence[0].Source == "log" {
+	if p.isOffline || c.ID == "unknown" && len(c.Evidence) > 0 && c.Evidence[0].Source == etcdops.FromLog {
 		p.writeFirstLine(c.Cause, indent+"   ")
 	}
 }

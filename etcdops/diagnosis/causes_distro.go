@@ -221,7 +221,7 @@ func readServerLog(causes *causeBuilder, f etcdops.Facts, quorum etcdops.Quorum,
 	lines := listCurrentLines(n)
 	checkEmptyDatastore(causes, f, quorum, c, lines)
 	for _, match := range logread.Recognize(logsource.Speaker(layout.Program), lines) {
-		evidence := etcdops.Evidence{Source: "log", Node: n.Node, Text: strings.TrimSpace(match.Evidence[0].Line.Text)}
+		evidence := etcdops.Evidence{Source: etcdops.FromLog, Node: n.Node, Text: strings.TrimSpace(match.Evidence[0].Line.Text)}
 		switch proven := provenByFacts[match.ID]; {
 		case causes.list.has(n.Node, proven):
 			causes.add(finding{cause: proven, node: n.Node, confidence: etcdops.Possible, evidence: evidence})

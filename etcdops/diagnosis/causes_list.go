@@ -132,7 +132,9 @@ func (e finding) namesMeasuredFault() bool {
 	return e.variant != "" && e.confidence != etcdops.Possible && !isLogLine(e.evidence)
 }
 
-func isLogLine(e etcdops.Evidence) bool { return e.Source == "log" || e.Source == "peers" }
+func isLogLine(e etcdops.Evidence) bool {
+	return e.Source == etcdops.FromLog || e.Source == etcdops.FromPeers
+}
 
 // addEvidence adds a line to a cause, unless it has that line, or enough of the same source.
 func addEvidence(c *etcdops.Cause, e etcdops.Evidence) {

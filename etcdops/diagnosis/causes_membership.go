@@ -39,7 +39,7 @@ func checkCluster(causes *causeBuilder, f etcdops.Facts, cluster identity, c *no
 		sure = etcdops.Possible
 		l := lastWith(c.newest(), "cluster-id")
 		own = l.Field("cluster-id")
-		e.Source, e.Line = "log", l.N
+		e.Source, e.Line = etcdops.FromLog, l.N
 	}
 	if own == "" || sameID(own, cluster.id) {
 		return

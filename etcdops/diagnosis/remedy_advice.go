@@ -85,7 +85,7 @@ func (causes causeList) sumEffects(node string) (e fixeffect.Effect) {
 func forgetAsides(f etcdops.Facts, causes causeList) causeList {
 	return slices.DeleteFunc(causes, func(c etcdops.Cause) bool {
 		n, ok := f.NodeByName(c.Node)
-		return ok && c.Data && asideByRun(f, n) != "" && all(c.Evidence, func(e etcdops.Evidence) bool { return e.Source == "log" })
+		return ok && c.Data && asideByRun(f, n) != "" && all(c.Evidence, func(e etcdops.Evidence) bool { return e.Source == etcdops.FromLog })
 	})
 }
 

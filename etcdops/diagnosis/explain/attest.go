@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/etcdops/logs/logread"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
@@ -54,7 +55,9 @@ func (l line) isSurvived() bool {
 }
 
 // isOutput reports whether a line was given as what a tool says of etcd, whoever wrote it.
-func (l line) isOutput() bool { return l.of.source == logrules.Etcdctl || l.of.source == logrules.Unit }
+func (l line) isOutput() bool {
+	return l.of.source == etcdops.FromEtcdctl || l.of.source == etcdops.FromUnit
+}
 
 // concernsEtcd reports whether etcd's rules need to see a line at all.
 func (l line) concernsEtcd() bool {

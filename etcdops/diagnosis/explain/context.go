@@ -7,7 +7,6 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/logread"
-	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 )
 
@@ -17,7 +16,7 @@ import (
 func (x *input) maybeAlone() bool {
 	return slices.ContainsFunc(x.said, func(s *said) bool {
 		f := s.facts
-		return s.source == logrules.Log && len(f.Peers) == 0 && f.Voters <= 1 && f.Voters+len(f.Initial) > 0 && len(f.Initial) <= 1
+		return s.source == etcdops.FromLog && len(f.Peers) == 0 && f.Voters <= 1 && f.Voters+len(f.Initial) > 0 && len(f.Initial) <= 1
 	})
 }
 
@@ -27,9 +26,9 @@ func (x *ranker) context() {
 	lost := x.quorum() == quorumGone
 	switch {
 	case lost && x.members > 1:
-		x.addFact("quorum-lost", etcdops.Certain, logrules.Unit, fmt.Sprintf("%d of %d members down", x.down, x.members))
+		x.addFact("quorum-lost", etcdops.Certain, etcdops.FromUnit, fmt.Sprintf("%d of %d members down", x.down, x.members))
 	case x.tool.noQuorum != "" && x.members != 1:
-		x.add(finding{cause: "quorum-lost", sure: etcdops.Possible, variant: "client", symptom: true, evidence: etcdops.Evidence{Source: logrules.Etcdctl, Text: x.tool.noQuorum}})
+		x.add(finding{cause: "quorum-lost", sure: etcdops.Possible, variant: "client", symptom: true, evidence: etcdops.Evidence{Source: etcdops.FromEtcdctl, Text: x.tool.noQuorum}})
 	}
 	x.compareHashes()
 	x.compareLeaders()
@@ -42,7 +41,7 @@ func (x *ranker) context() {
 	}
 	if !x.suspects() {
 		if x.looksHealthy() && x.cause("unknown") == nil {
-			x.addFact("healthy", etcdops.Likely, logrules.Log, "")
+			x.addFact("healthy", etcdops.Likely, etcdops.FromLog, "")
 			return
 		}
 		x.blameNothing()
@@ -77,12 +76,12 @@ func (x *ranker) isolated() {
 		return
 	}
 	for _, s := range x.said {
-		if s.source != logrules.Log {
+		if s.source != etcdops.FromLog {
 			continue
 		}
 		if run := s.runs[0]; run.Leaderless > run.Led {
 			for _, f := range x.findings {
-				if f.rule != nil && f.rule.ID == "quorum-lost/signs" && f.evidence.Source == logrules.Log {
+				if f.rule != nil && f.rule.ID == "quorum-lost/signs" && f.evidence.Source == etcdops.FromLog {
 					x.add(finding{cause: "network-partition", sure: etcdops.Likely, evidence: f.evidence})
 					return
 				}
@@ -99,15 +98,15 @@ func (x *ranker) suddenEnd() {
 		return
 	}
 	for _, s := range x.said {
-		if s.source != logrules.Log {
+		if s.source != etcdops.FromLog {
 			continue
 		}
 		run := s.runs[0]
 		said := slices.ContainsFunc(x.findings, func(f finding) bool {
-			return f.evidence.Source == logrules.Log && f.sure.Weight() > 1 && f.cause != "healthy"
+			return f.evidence.Source == etcdops.FromLog && f.sure.Weight() > 1 && f.cause != "healthy"
 		})
 		if run.Served > 0 && run.bad == 0 && !run.HasEnded && !said {
-			x.addFact("host-crash", etcdops.Likely, logrules.Unit, x.in.UnitState)
+			x.addFact("host-crash", etcdops.Likely, etcdops.FromUnit, x.in.UnitState)
 		}
 	}
 }
@@ -134,7 +133,7 @@ func (x *ranker) looksHealthy() bool {
 		return false
 	}
 	for _, s := range x.said {
-		if s.source != logrules.Peers && s.runs[0].bad > 0 {
+		if s.source != etcdops.FromPeers && s.runs[0].bad > 0 {
 			return false
 		}
 	}
@@ -142,7 +141,7 @@ func (x *ranker) looksHealthy() bool {
 		return true
 	}
 	for _, s := range x.said {
-		if s.source == logrules.Log && (s.runs[0].Served > 0 || s.hasRecovered()) {
+		if s.source == etcdops.FromLog && (s.runs[0].Served > 0 || s.hasRecovered()) {
 			return true
 		}
 	}

@@ -77,14 +77,14 @@ func Sources(in Input, logs ...*logread.Source) (Answer, error) {
 	var sources []*said
 	var all logread.Text
 	for _, s := range logs {
-		if sources = append(sources, &said{Source: s, source: logrules.Log}); !s.IsUnrelated {
+		if sources = append(sources, &said{Source: s, source: etcdops.FromLog}); !s.IsUnrelated {
 			all.Speakers = append(all.Speakers, s.ListSpeakers()...)
 		}
 	}
 	for _, part := range []struct {
 		source etcdops.EvidenceSource
 		texts  []Text
-	}{{logrules.Log, in.Log}, {logrules.Peers, in.Peers}, {logrules.Etcdctl, in.Etcdctl}, {logrules.Unit, []Text{{R: strings.NewReader(in.UnitState)}}}} {
+	}{{etcdops.FromLog, in.Log}, {etcdops.FromPeers, in.Peers}, {etcdops.FromEtcdctl, in.Etcdctl}, {etcdops.FromUnit, []Text{{R: strings.NewReader(in.UnitState)}}}} {
 		for _, t := range part.texts {
 			text, err := readText(part.source, t)
 			if err != nil {
@@ -110,8 +110,8 @@ func Sources(in Input, logs ...*logread.Source) (Answer, error) {
 }
 
 func readText(source etcdops.EvidenceSource, t Text) (*logread.Text, error) {
-	origin := logread.Origin{File: t.Name, IsOutput: source == logrules.Etcdctl || source == logrules.Unit}
-	if source == logrules.Etcdctl {
+	origin := logread.Origin{File: t.Name, IsOutput: source == etcdops.FromEtcdctl || source == etcdops.FromUnit}
+	if source == etcdops.FromEtcdctl {
 		origin.Program = logsource.Etcdctl
 	}
 	text, err := logread.Read(t.R, origin)

@@ -80,7 +80,7 @@ func (x *ranker) addUnexplainedExit() {
 	roots := slices.DeleteFunc(slices.Clone(x.kubeFindings), func(f logrules.Finding) bool { return f.Symptom })
 	for i, s := range x.said {
 		for _, line := range x.listOpenFatal(i, roots) {
-			if line.speaker == logsource.Etcd && s.source == logrules.Log {
+			if line.speaker == logsource.Etcd && s.source == etcdops.FromLog {
 				x.add(finding{
 					cause: "unknown", variant: "exits", sure: etcdops.Likely, symptom: true,
 					evidence: s.quote(line.first), text: s, hits: []*logrules.Hit{{First: logrules.Position{Line: line.first}}},

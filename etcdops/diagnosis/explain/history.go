@@ -112,7 +112,7 @@ func (x *writer) listPastOfOthers() (faults []pastFault) {
 func (x *input) matchKubeRules(counts func(*logread.Entry) bool) []logrules.Finding {
 	m := logrules.For(logrules.Kubernetes).NewMatcher(logrules.KeepFirst, nil)
 	for i, s := range x.said {
-		if s.source == logrules.Log || s.source == logrules.Etcdctl {
+		if s.source == etcdops.FromLog || s.source == etcdops.FromEtcdctl {
 			s.ShowTo(m, i, func(e *logread.Entry) bool { return counts(e) && !(line{e, s}).isUserDenied() })
 		}
 	}

@@ -93,10 +93,10 @@ func (x *input) addSource(s *said) {
 			x.facts.Read(e.Parsed, e.Message, len(x.lines))
 		}
 		x.lines = append(x.lines, l)
-		if s.source == logrules.Etcdctl || s.source == logrules.Log && e.Speaker == logsource.Etcdctl {
+		if s.source == etcdops.FromEtcdctl || s.source == etcdops.FromLog && e.Speaker == logsource.Etcdctl {
 			x.tool.read(l)
 		}
-		if (s.source == logrules.Log || s.source == logrules.Etcdctl) && !e.IsOver() && !l.isUserDenied() {
+		if (s.source == etcdops.FromLog || s.source == etcdops.FromEtcdctl) && !e.IsOver() && !l.isUserDenied() {
 			recent = append(recent, l)
 		}
 	}
@@ -131,7 +131,7 @@ func IsVersion(s string) bool {
 
 // listLogs returns the sources that were given as the bad member's.
 func (x *input) listLogs() []*said {
-	return slices.DeleteFunc(slices.Clone(x.said), func(s *said) bool { return s.source != logrules.Log })
+	return slices.DeleteFunc(slices.Clone(x.said), func(s *said) bool { return s.source != etcdops.FromLog })
 }
 
 // endsInStart reports whether etcd has begun to start in a source, and has not yet served.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/internal/majority"
 )
@@ -140,7 +141,7 @@ func (x *ranker) quorumSpoke(best weighed) bool {
 		return x.hasOddHash()
 	}
 	for _, s := range x.said {
-		if s.source == logrules.Peers && s.runs[0].Led > s.runs[0].Leaderless {
+		if s.source == etcdops.FromPeers && s.runs[0].Led > s.runs[0].Leaderless {
 			return x.down <= 1
 		}
 	}
@@ -150,7 +151,7 @@ func (x *ranker) quorumSpoke(best weighed) bool {
 // brokenPeers: peers' logs show data faults too.
 func (x *ranker) brokenPeers() bool {
 	return slices.ContainsFunc(x.findings, func(f finding) bool {
-		return f.rule != nil && f.evidence.Source == logrules.Peers && unreadable(f.cause) && f.sure.Weight() > 1
+		return f.rule != nil && f.evidence.Source == etcdops.FromPeers && unreadable(f.cause) && f.sure.Weight() > 1
 	})
 }
 
@@ -187,7 +188,7 @@ func (x *input) inOrder() bool {
 		return false
 	}
 	return x.unitRuns() || slices.ContainsFunc(x.said, func(s *said) bool {
-		return s.source == logrules.Log && s.runs[0].Served > 0
+		return s.source == etcdops.FromLog && s.runs[0].Served > 0
 	})
 }
 
@@ -202,7 +203,7 @@ func (x *ranker) refused() bool {
 func (x *ranker) waitsInVain() bool {
 	ended := x.unitBad() || x.found("stopped-by-supervisor/timeout") || x.found("stopped-by-supervisor/signal")
 	return ended && slices.ContainsFunc(x.said, func(s *said) bool {
-		return s.source == logrules.Log && slices.ContainsFunc(s.runs[:min(2, len(s.runs))],
+		return s.source == etcdops.FromLog && slices.ContainsFunc(s.runs[:min(2, len(s.runs))],
 			func(r *run) bool { return r.Loaded > 0 })
 	})
 }

@@ -90,7 +90,7 @@ func (x *ranker) decisive(s *said, runs []*run) int {
 // apply returns the rules that hold over one run.
 func (x *ranker) apply(s *said, run *run) []finding {
 	known := logrules.Facts{Is: x.is, IsOver: func(*logrules.Hit) bool { return x.isSaidToBeWell(run) }, Version: x.version}
-	if s.source == logrules.Log {
+	if s.source == etcdops.FromLog {
 		known.Served = run.Served
 	}
 	var list []finding

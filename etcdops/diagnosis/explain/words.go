@@ -222,7 +222,7 @@ func (x *writer) names(id string) []any {
 // findBlame reports whose certificate the lines of etcd about a cause reject: another host's, or this node's.
 func (x *ranker) findBlame(c weighed) (remote, own bool) {
 	for _, f := range x.findings {
-		if f.cause == c.id && f.rule != nil && f.evidence.Source == logrules.Log && f.evidence.Speaker == string(logsource.Etcd) {
+		if f.cause == c.id && f.rule != nil && f.evidence.Source == etcdops.FromLog && f.evidence.Speaker == string(logsource.Etcd) {
 			remote, own = remote || f.rule.Blames == "remote", own || strings.HasSuffix(f.rule.ID, "/own")
 		}
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis/explain"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
-	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/majority"
 )
@@ -85,7 +84,7 @@ func (r *reader) readTool(name string, content []byte) bool {
 			return true
 		}
 		alarms, err := nodeops.ParseAlarms(content)
-		r.addAlarms(alarms, logrules.Etcdctl, name)
+		r.addAlarms(alarms, etcdops.FromEtcdctl, name)
 		isEmpty := err == nil && len(alarms) == 0 && strings.HasSuffix(name, "alarm_list.json") // Only its name tells.
 		r.tools.noAlarm = r.tools.noAlarm || isEmpty
 		return isEmpty || len(alarms) > 0

@@ -109,7 +109,7 @@ func (r *Rule) checkNames() error {
 		checkAmong("remedy", append([]Remedy{""}, Remedies...), r.Remedy),
 		checkAmong("place", []Place{AffectedNode, ControlPlane, HealthyNode, EachNode, Client}, r.On),
 		checkAmong("proof", []Proof{"", Final, Indirect, Answer}, r.Proof),
-		checkAmong("source", []etcdops.EvidenceSource{Log, Peers, Etcdctl, Unit}, r.In...),
+		checkAmong("source", []etcdops.EvidenceSource{etcdops.FromLog, etcdops.FromPeers, etcdops.FromEtcdctl, etcdops.FromUnit}, r.In...),
 		checkAmong("condition", Conditions, slices.Concat(r.When, r.Not, r.Past)...),
 	)
 }

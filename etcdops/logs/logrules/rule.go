@@ -126,14 +126,6 @@ type Standing struct {
 // Follows reports whether the lines may be the consequence of another program's fault.
 func (s Standing) Follows() bool { return s.Secondary || s.OfCluster }
 
-// The kinds of text that a rule may read.
-const (
-	Log     etcdops.EvidenceSource = "log"     // of the member that is judged
-	Peers   etcdops.EvidenceSource = "peers"   // logs of other members
-	Etcdctl etcdops.EvidenceSource = "etcdctl" // what etcdctl and similar tools printed
-	Unit    etcdops.EvidenceSource = "unit"    // the state of the service, as its platform says it
-)
-
 // Condition is a fact beyond the lines of the log. Whoever applies the rules says whether it holds (Facts.Is).
 type Condition string
 
@@ -186,7 +178,7 @@ const (
 // Reads reports whether the rule reads a source.
 func (r *Rule) Reads(s etcdops.EvidenceSource) bool {
 	if len(r.In) == 0 {
-		return s != Peers
+		return s != etcdops.FromPeers
 	}
 	return slices.Contains(r.In, s)
 }
