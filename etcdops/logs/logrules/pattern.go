@@ -101,8 +101,12 @@ func (l *Line) errorText() string {
 }
 
 func (p *Pattern) matches(l *Line) bool {
-	return p.reads(l.By.Subject) && p.matchesFields(l) && p.matchesMessage(l) && p.matchesLine(l) &&
-		all(p.Is, func(name string) bool { return lineTests[name](l) })
+	return p.reads(l.By.Subject) && p.matchesLine(l) && p.matchesMessage(l) && p.matchesFields(l) && (len(p.Is) == 0 || p.passesTests(*l))
+}
+
+// passesTests takes a copy, so that the many lines that do not come so far can stay on the stack.
+func (p *Pattern) passesTests(l Line) bool {
+	return all(p.Is, func(name string) bool { return lineTests[name](&l) })
 }
 
 func (p *Pattern) reads(program logsource.Speaker) bool { return p.Program.allow(string(program)) }
@@ -123,11 +127,12 @@ func (p *Pattern) matchesMessage(l *Line) bool {
 }
 
 func (p *Pattern) matchesLine(l *Line) bool {
+	lower := l.lower()
 	isIn := func(list phrases) bool {
-		return slices.ContainsFunc(list, func(s string) bool { return strings.Contains(l.lower(), strings.TrimSuffix(s, more)) })
+		return slices.ContainsFunc(list, func(s string) bool { return strings.Contains(lower, strings.TrimSuffix(s, more)) })
 	}
 	return (len(p.Line) == 0 || isIn(p.Line)) && all(p.And, isIn) && !isIn(p.Not) &&
-		(len(p.Regexp) == 0 || slices.ContainsFunc(p.Regexp, func(e expression) bool { return e.matches(l.lower()) }))
+		(len(p.Regexp) == 0 || slices.ContainsFunc(p.Regexp, func(e expression) bool { return e.matches(lower) }))
 }
 
 // Needs lists phrases of which a line must have one to match. That is Line, or else the list that tells most.

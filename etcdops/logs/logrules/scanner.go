@@ -42,47 +42,46 @@ type Scanner struct {
 	numbers map[string]int // of the literals
 	class   [256]uint8
 	classes int
-	next    []int32 // state*classes + class; states that accept come last
-	accepts int32   // the first state (times classes) that accepts
-	out     [][]int // literals of an accepting state, by its place behind accepts
-}
-
-// trieNode is a node of the scanner while it is built.
-type trieNode struct {
-	child []int // by class; 0 where there is none, since nothing leads back to the root
-	fail  int
-	out   []int
+	// next is indexed by state + class. A state is the start of its row, so that a step is one addition and one load, and is
+	// negated in a step to it if it accepts.
+	next []int32
+	out  [][]int // the literals that end in a state, by its row
 }
 
 // NewScanner makes a scanner that looks for literals, which must be in lower case.
 func NewScanner(literals []string) *Scanner {
 	s := &Scanner{numbers: map[string]int{}}
 	s.classify(literals)
-	trie := []trieNode{{child: make([]int, s.classes)}}
+	size := 1
 	for _, lit := range literals {
-		if _, isRepeated := s.numbers[lit]; isRepeated {
-			continue
-		}
-		n := len(s.numbers)
-		if s.numbers[lit] = n; n == maxLiterals {
-			panic("the diagnosis rules look for too many literals")
-		}
-		at := 0
-		for i := range len(lit) {
-			c := s.class[lit[i]]
-			to := trie[at].child[c]
-			if to == 0 {
-				to = len(trie)
-				trie = append(trie, trieNode{child: make([]int, s.classes)})
-				trie[at].child[c] = to
-			}
-			at = to
-		}
-		trie[at].out = append(trie[at].out, n)
+		size += len(lit)
 	}
-	order := linkFailures(trie)
-	s.fill(trie, order)
+	// The table is first a trie, in which 0 stands for no child, since nothing leads back to the root.
+	s.next, s.out = make([]int32, s.classes, size*s.classes), make([][]int, 1, size)
+	for _, lit := range literals {
+		if _, isRepeated := s.numbers[lit]; !isRepeated {
+			s.insert(lit)
+		}
+	}
+	s.linkFailures()
 	return s
+}
+
+func (s *Scanner) insert(lit string) {
+	n := len(s.numbers)
+	if s.numbers[lit] = n; n == maxLiterals {
+		panic("the diagnosis rules look for too many literals")
+	}
+	state := 0
+	for i := range len(lit) {
+		step := state + int(s.class[lit[i]])
+		if s.next[step] == 0 {
+			s.next[step] = int32(len(s.next)) //nolint:gosec // the literals have some ten thousand bytes
+			s.next, s.out = s.next[:len(s.next)+s.classes], append(s.out, nil)
+		}
+		state = int(s.next[step])
+	}
+	s.out[state/s.classes] = append(s.out[state/s.classes], n)
 }
 
 // Set is the set of some of the literals that the scanner looks for.
@@ -112,81 +111,39 @@ func (s *Scanner) classify(literals []string) {
 	}
 }
 
-// linkFailures sets where each node falls back to, and returns the nodes
-// breadth first.
-func linkFailures(trie []trieNode) []int {
-	order := []int{0}
-	for i := 0; i < len(order); i++ {
-		at := order[i]
-		for c, to := range trie[at].child {
-			if to == 0 {
+// linkFailures gives each state the steps and the literals of the one that it falls back to, and marks the steps to states
+// that accept. Breadth first, that one is complete by then.
+func (s *Scanner) linkFailures() {
+	type link struct{ state, back int }
+	queue := make([]link, 1, len(s.out))
+	for i := 0; i < len(queue); i++ {
+		at := queue[i]
+		row, backRow := s.next[at.state:at.state+s.classes], s.next[at.back:at.back+s.classes]
+		for c, child := range row {
+			if child == 0 {
+				row[c] = backRow[c]
 				continue
 			}
-			order = append(order, to)
-			if at == 0 {
-				continue
+			back := 0
+			if at.state != 0 {
+				back = int(max(backRow[c], -backRow[c]))
 			}
-			f := trie[at].fail
-			for {
-				if t := trie[f].child[c]; t != 0 {
-					trie[to].fail = t
-					break
-				}
-				if f == 0 {
-					break
-				}
-				f = trie[f].fail
+			out := &s.out[int(child)/s.classes]
+			if *out = append(*out, s.out[back/s.classes]...); len(*out) > 0 {
+				row[c] = -child
 			}
-		}
-	}
-	for _, at := range order[1:] {
-		trie[at].out = append(trie[at].out, trie[trie[at].fail].out...)
-	}
-	return order
-}
-
-// fill writes the table: a state's number is its place in it, so that a step
-// is one addition and one load.
-func (s *Scanner) fill(trie []trieNode, order []int) {
-	number := make([]int32, len(trie))
-	n := int32(0)
-	for _, accepting := range []bool{false, true} {
-		if accepting {
-			s.accepts = n * int32(s.classes)
-		}
-		for _, at := range order {
-			if len(trie[at].out) > 0 == accepting {
-				number[at] = n
-				n++
-			}
-		}
-	}
-	s.next = make([]int32, len(trie)*s.classes)
-	s.out = make([][]int, len(trie)-int(s.accepts)/s.classes)
-	for _, at := range order { // breadth first: what a node falls back to is filled
-		row := int(number[at]) * s.classes
-		back := int(number[trie[at].fail]) * s.classes
-		for c := range s.classes {
-			if to := trie[at].child[c]; to != 0 {
-				s.next[row+c] = number[to] * int32(s.classes)
-			} else if at != 0 {
-				s.next[row+c] = s.next[back+c]
-			}
-		}
-		if int32(row) >= s.accepts {
-			s.out[(row-int(s.accepts))/s.classes] = trie[at].out
+			queue = append(queue, link{int(child), back})
 		}
 	}
 }
 
 // Scan adds the literals that occur in a text to a set, and reports whether there are any.
 func (s *Scanner) Scan(b []byte, set *Literals) bool {
-	state, next, accepts, found := int32(0), s.next, s.accepts, false
+	state, next, found := int32(0), s.next, false
 	for _, c := range b {
-		state = next[int(state)+int(s.class[c])]
-		if state >= accepts {
-			found = true
-			for _, n := range s.out[int(state-accepts)/s.classes] {
+		if state = next[int(state)+int(s.class[c])]; state < 0 {
+			state, found = -state, true
+			for _, n := range s.out[int(state)/s.classes] {
 				set.add(n)
 			}
 		}
