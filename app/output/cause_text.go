@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/novatui/novatui/app/output/causechain"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/diagnosis/causechain"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/remote"
 )

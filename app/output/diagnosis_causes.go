@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/novatui/novatui/app/output/causechain"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/diagnosis/causechain"
 )
 
 // newCausePrinter returns the printer for the causes on a cluster, whose commands get the flags that lead to it.
