@@ -68,7 +68,6 @@ func (c *Collector) Inspect(ctx context.Context, f etcdops.Facts, of etcdops.Cop
 // valuesOutput bounds the values that a node sends: they travel in base64.
 const valuesOutput = 400 << 20
 
-
 // Select reads the selected keys of a file on a node, or of a live member.
 func (c *Collector) Select(ctx context.Context, f etcdops.Facts, of etcdops.Copy, sel etcddb.Selection) (found etcddb.Selected, err error) {
 	return c.reader.selectKeys(ctx, &f, of, sel)
