@@ -12,7 +12,7 @@ import (
 	"github.com/novatui/novatui/workflows/report/runhistory"
 )
 
-// RunList is the JSON of `novatui runs -o json`.
+// RunList is the JSON of `novatui history -o json`.
 type RunList struct {
 	Schema string `json:"schema"`
 	Dir    string `json:"dir"`

@@ -31,7 +31,7 @@ func speakHelp(pr *msg.Printer, root *cobra.Command) {
 		`Use "{{.CommandPath}} [command] --help" for more information about a command.`, pr.T("help.head.more", "command", "{{.CommandPath}}"),
 		"Available Commands:", pr.T("help.head.commands"), "Examples:", pr.T("help.head.examples"),
 		"Global Flags:", pr.T("help.head.global-flags"), "Flags:", pr.T("help.head.flags"),
-		"Usage:", pr.T("help.head.usage"), "Aliases:", pr.T("help.head.aliases"),
+		"Usage:", pr.T("help.head.usage"),
 	).Replace(root.UsageTemplate()))
 	speakCommand(pr, root)
 }

@@ -27,7 +27,6 @@ func newHistory(term *terminal, finder *clusterFinder, sessions *connector, runs
 	o := &historyOptions{term: term, finder: finder, sessions: sessions, runs: runs}
 	cmd := &cobra.Command{
 		Use:     "history",
-		Aliases: []string{"runs"},
 		GroupID: groupCommon,
 		Example: `  novatui history
   novatui history --cluster prod.yaml

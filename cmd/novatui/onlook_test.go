@@ -18,7 +18,7 @@ func TestNodeFromTheWizard(t *testing.T) {
 	s.types("\x7f", "details")
 	s.types("t", "PEER ADDRS", "STATUS")
 	s.types("\x7f", "details")
-	s.types(":runs -o json\r", "Press any key")
+	s.types(":history -o json\r", "Press any key")
 	s.sees(0, time.Second, `"novatui/runs/v1"`)
 	s.types(" ", "details")
 	mark := s.mark()

@@ -70,7 +70,7 @@ func TestNoClusterFileNamesTheRuns(t *testing.T) {
 func TestDrillWithoutItsLabIsOver(t *testing.T) {
 	state := t.TempDir()
 	id := unfinished(t, state, "drill-abcd", engine.Origin{ClusterFile: filepath.Join(state, "lab", "novatui.yaml"), Drill: "lose-quorum"})
-	for _, args := range [][]string{{"runs", "--drills"}, {"report", id}, {"resume", id}, {"rollback", id}} {
+	for _, args := range [][]string{{"history", "--drills"}, {"report", id}, {"resume", id}, {"rollback", id}} {
 		said, _ := say(t, state, args...)
 		if !strings.Contains(said, "novatui drill lose-quorum") || strings.Contains(said, "novatui resume") || strings.Contains(said, "novatui rollback") {
 			t.Errorf("%s: %s", args, said)

@@ -22,7 +22,6 @@ func newPlayback(term *terminal, runs runStore) *cobra.Command {
 	o := &playbackOptions{term: term, runs: runs}
 	cmd := &cobra.Command{
 		Use:     "playback [RUN]",
-		Aliases: []string{"replay"},
 		GroupID: groupRuns,
 		Example: `  novatui playback
   novatui playback RUN --speed 4

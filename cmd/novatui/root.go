@@ -73,7 +73,7 @@ func newRoot(p *program) *cobra.Command {
 	)
 	for _, cmd := range root.Commands() {
 		if !cmd.Hidden {
-			w.commands = append(append(w.commands, cmd.Name()), cmd.Aliases...)
+			w.commands = append(w.commands, cmd.Name())
 		}
 	}
 	root.SetHelpCommand(newHelp())

@@ -146,7 +146,7 @@ func TestStopAtBoundaryAndResume(t *testing.T) {
 	if last := begun[len(begun)-1]; last != inStep {
 		t.Errorf("step %s was begun after the signal in %s", last, inStep)
 	}
-	out, _, _ := run(t, home, "runs", "-o", "json")
+	out, _, _ := run(t, home, "history", "-o", "json")
 	if can, err := lookUp(out, "runs.0.resumable"); err != nil || can != "true" {
 		t.Errorf("resumable is %s (%v) in %s", can, err, out)
 	}
@@ -158,7 +158,7 @@ func TestStopAtBoundaryAndResume(t *testing.T) {
 		t.Errorf("without a cluster file nothing leads back to the run: exit status %d\n%s", status, errs)
 	}
 
-	for _, look := range []string{"diagnose", "runs"} { // another machine needs the cluster file as well
+	for _, look := range []string{"diagnose", "history"} { // another machine needs the cluster file as well
 		out, errs, _ := run(t, t.TempDir(), look, "--cluster", file)
 		if want := "novatui resume " + id + " --cluster " + file; !strings.Contains(out+errs, want) {
 			t.Errorf("%s on another machine does not say %q:\n%s%s", look, want, out, errs)

@@ -41,11 +41,11 @@ func TestStoredRunsOpen(t *testing.T) {
 			}
 			for _, dir := range runs {
 				run := filepath.Base(dir)
-				expect(run, "runs")
+				expect(run, "history")
 				expect("etcd is healthy", "report", run)
 				expect("etcd исправен", "report", run, "--lang=ru")
 				expect(`"schema": "novatui/report/v1"`, "report", run, "-o", "json")
-				expect("master-2", "replay", run, "-o", "asciicast")
+				expect("master-2", "playback", run, "-o", "asciicast")
 			}
 		})
 	}

@@ -89,7 +89,7 @@ func TestFileLeftInTheFolder(t *testing.T) {
 			t.Errorf("%s: exit status %d\n%s%s", args, status, out, said)
 		}
 	}
-	if out, said, status := invoke(t, dir, t.TempDir(), "runs"); status != exitDone || strings.Contains(said, "127.0.0.1") {
+	if out, said, status := invoke(t, dir, t.TempDir(), "history"); status != exitDone || strings.Contains(said, "127.0.0.1") {
 		t.Errorf("the list of runs: exit status %d\n%s%s", status, out, said)
 	}
 }

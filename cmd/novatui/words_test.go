@@ -57,13 +57,13 @@ func TestRunsFitAndLeaveDrillsOut(t *testing.T) {
 	for _, lang := range msg.Languages {
 		var out, said bytes.Buffer
 		p := &program{term: terminal{stdout: &out, stderr: &said, env: []string{"XDG_STATE_HOME=" + state, "HOME=" + state}}}
-		if status := p.run([]string{"runs", "--local", "--lang", lang}); status != 0 {
+		if status := p.run([]string{"history", "--local", "--lang", lang}); status != 0 {
 			t.Fatalf("status %d: %s", status, said.String())
 		}
 		if !strings.Contains(out.String(), "name-of-its-own") {
 			t.Errorf("%s: a name is cut in a pipe:\n%s", lang, &out)
 		}
-		requireFit(t, printOnTerminal(t, 80, p.term.env, "runs", "--local", "--lang", lang), 80)
+		requireFit(t, printOnTerminal(t, 80, p.term.env, "history", "--local", "--lang", lang), 80)
 		if !strings.Contains(out.String(), "salvage-00aa") || strings.Contains(out.String(), "drill-") || !strings.Contains(said.String(), "history --drills") {
 			t.Errorf("%s:\n%s%s", lang, out.String(), said.String())
 		}

@@ -54,7 +54,7 @@ func TestGone(t *testing.T) {
 				t.Fatal("the run was not killed")
 			}
 			does(t, h, "resume")
-			if a := h.Novatui(t.Context(), nil, "runs", "-o", "json"); bytes.Contains(a.Stdout, []byte(`"overtaken"`)) {
+			if a := h.Novatui(t.Context(), nil, "history", "-o", "json"); bytes.Contains(a.Stdout, []byte(`"overtaken"`)) {
 				t.Fatalf("the run was closed as somebody else's work: %s", a.Stdout)
 			}
 			if err := h.Workstation.ListMachines(); err != nil {

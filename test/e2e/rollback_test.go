@@ -94,7 +94,7 @@ func asItIs(t *testing.T, h *hosts.Hosts) map[string]string {
 // lastRun is the newest run of a cluster.
 func lastRun(t *testing.T, h *hosts.Hosts) string {
 	t.Helper()
-	a := h.Novatui(t.Context(), nil, "runs", "-o", "json")
+	a := h.Novatui(t.Context(), nil, "history", "-o", "json")
 	var list struct {
 		Runs []struct {
 			ID string `json:"id"`

@@ -115,7 +115,7 @@ func loseCopies(t testing.TB, w *labWorld, run string) string {
 
 func shownElsewhere(t testing.TB, w *labWorld, run, intact string) {
 	t.Helper()
-	a := w.Novatui(context.Background(), nil, "runs", "-o", "json")
+	a := w.Novatui(context.Background(), nil, "history", "-o", "json")
 	var seen struct {
 		Runs []struct {
 			ID        string   `json:"id"`
@@ -188,11 +188,11 @@ func TestHandOverOfBadCopies(t *testing.T) {
 	c.Proved(t, second, before)
 
 	// Nodes that are gone.
-	a = second.exec(t.Context(), second.operator, nil, "runs", "--nodes", "127.0.0.1:1", "-o", "json")
+	a = second.exec(t.Context(), second.operator, nil, "history", "--nodes", "127.0.0.1:1", "-o", "json")
 	if a.Exit != 0 || !strings.Contains(string(a.Stderr), "only runs from this machine") {
 		t.Errorf("without nodes: exit %d\n%s\n%s", a.Exit, a.Stdout, a.Stderr)
 	}
-	if a = second.exec(t.Context(), second.operator, nil, "runs"); a.Exit != 0 || !strings.Contains(string(a.Stdout), run) {
+	if a = second.exec(t.Context(), second.operator, nil, "history"); a.Exit != 0 || !strings.Contains(string(a.Stdout), run) {
 		t.Errorf("without a cluster file: exit %d\n%s\n%s", a.Exit, a.Stdout, a.Stderr)
 	}
 }

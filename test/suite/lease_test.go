@@ -142,7 +142,7 @@ type storedRun struct {
 
 func (w *labWorld) runs(t testing.TB) []storedRun {
 	t.Helper()
-	a := w.Novatui(context.Background(), nil, "runs", "-o", "json")
+	a := w.Novatui(context.Background(), nil, "history", "-o", "json")
 	var out struct{ Runs []storedRun }
 	if err := json.Unmarshal(a.Stdout, &out); a.Exit != 0 || err != nil {
 		t.Fatalf("runs: exit %d, %v\n%s\n%s", a.Exit, err, a.Stdout, a.Stderr)

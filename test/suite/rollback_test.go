@@ -129,7 +129,7 @@ func compare(t *testing.T, before, after map[string]seen) {
 	}
 }
 
-// listed is a run as novatui runs lists it.
+// listed is a run as novatui history lists it.
 type listed struct {
 	ID         string `json:"id"`
 	Procedure  string `json:"procedure"`
@@ -138,13 +138,13 @@ type listed struct {
 	Resumable  bool   `json:"resumable"`
 }
 
-// list is what novatui runs lists, newest first.
+// list is what novatui history lists, newest first.
 func (w *labWorld) list(t *testing.T) []listed {
 	t.Helper()
 	var list struct {
 		Runs []listed `json:"runs"`
 	}
-	a := w.call(t, nil, "runs", "-o", "json")
+	a := w.call(t, nil, "history", "-o", "json")
 	if err := json.Unmarshal(a.Stdout, &list); err != nil {
 		t.Fatalf("runs: exit %d: %v\n%s", a.Exit, err, a.Stderr)
 	}

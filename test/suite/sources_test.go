@@ -137,7 +137,7 @@ func TestFailedSourceIsSkipped(t *testing.T) {
 		t.Fatal("the restore from the corrupt snapshot succeeded")
 	}
 	var runs struct{ Runs []struct{ ID string } }
-	if err := json.Unmarshal(w.Novatui(t.Context(), nil, "runs", "-o", "json").Stdout, &runs); err != nil || len(runs.Runs) != 1 {
+	if err := json.Unmarshal(w.Novatui(t.Context(), nil, "history", "-o", "json").Stdout, &runs); err != nil || len(runs.Runs) != 1 {
 		t.Fatalf("%+v: %v", runs, err)
 	}
 	override := "rollback-writes=rollback-writes " + w.Cluster()

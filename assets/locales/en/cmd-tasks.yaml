@@ -1,5 +1,4 @@
 # Commands that do a task in one go: status, backup, undelete, and one for each repair.
-help.head.aliases: "Aliases:"
 help.group.common: "Common commands:"
 help.group.inspect: "Inspect:"
 help.status.short: "Show the cluster's health, the cause and the command to run"

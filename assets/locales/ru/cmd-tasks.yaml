@@ -1,5 +1,4 @@
 # Команды, решающие задачу за один вызов: status, backup, undelete и по одной на процедуру.
-help.head.aliases: "Другие имена:"
 help.group.common: "Основные команды:"
 help.group.inspect: "Диагностика:"
 help.status.short: "Показать состояние кластера, причину и нужную команду"
