@@ -50,7 +50,7 @@ func TestRestorePlanShowsWhoseChangesAreLost(t *testing.T) {
 	d.m.s.Screens.Push(screens.NewReview(d.m.s, plan, backend.PlanRequest{}))
 	d.shows("u who changed it")
 	d.pressAndWait("u")
-	stated, _ := plan.Lost[0].Args["time"].(string)
+	stated, _ := plan.Loss.Summary.Args["time"].(string)
 	d.shows("Whose changes will be lost", "since "+strings.TrimSuffix(stated, " UTC"), "alice: 5 changes", "master-3: not searched", "controllers")
 	d.shows("Possibly lost. The snapshot was taken between", "bob: 2 changes")
 

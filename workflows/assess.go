@@ -37,8 +37,6 @@ type Assessed struct {
 	// Stages are those that its plan has now, in their order: the runbook. None where it
 	// cannot even be written down.
 	Stages []StageTitle `json:"stages,omitempty"`
-	// Lost is what that plan loses or may lose. It is empty for a restore, whose loss depends on the chosen snapshot.
-	Lost []msg.Msg `json:"lost,omitempty"`
 	// Loss is what it loses as recommended: on these nodes, from the recommended snapshot, with the recommended recovery.
 	Loss dataloss.Statement `json:"loss,omitzero"`
 }
@@ -138,13 +136,13 @@ func assessProcedure(p procedure, f etcdops.Facts, v etcdops.Verdict) (Assessed,
 	}
 	a := assessed(p.name, nodes, pl.Guards(slices.Concat(draft.GoneRules(pl.In), authRules(pl.In), listConsentRules(pl.In), p.guards(pl.In, nodes))...))
 	a.Gone = pl.In.Gone()
-	a.Stages, a.Lost = stagesOf(f, v, p, nodes, gone)
+	a.Stages = stagesOf(f, v, p, nodes, gone)
 	return a, true
 }
 
 // stagesOf writes a procedure's plan for the facts as they are, and keeps the titles of
-// its stages and its losses. The order is told nowhere else, so no text can differ from what is run.
-func stagesOf(f etcdops.Facts, v etcdops.Verdict, p procedure, nodes, gone []string) (titles []StageTitle, lost []msg.Msg) {
+// its stages. The order is told nowhere else, so no text can differ from what is run.
+func stagesOf(f etcdops.Facts, v etcdops.Verdict, p procedure, nodes, gone []string) (titles []StageTitle) {
 	base := planning.Stored{Facts: f, Verdict: v}
 	if p.name == nodeops.ProcedureRestore && len(f.Nodes) > 0 {
 		// Which snapshot is taken changes no stage, if on OpenShift it is one of its own.
@@ -161,9 +159,6 @@ func stagesOf(f etcdops.Facts, v etcdops.Verdict, p procedure, nodes, gone []str
 	pl := newPlanner(nil, base, r)
 	titles = []StageTitle{}
 	pl.Outline = func(d *draft.Plan) {
-		if p.name != nodeops.ProcedureRestore {
-			lost = loss.ListLost(pl.In, loss.State(pl.In))
-		}
 		for _, s := range d.Stages {
 			if len(s.Steps) > 0 {
 				titles = append(titles, StageTitle{Title: s.Title, NoReturn: s.ID == d.NoReturnStage, Costs: s.ID == d.NoReturnStage && d.IsCostly})
@@ -171,9 +166,9 @@ func stagesOf(f etcdops.Facts, v etcdops.Verdict, p procedure, nodes, gone []str
 		}
 	}
 	if _, err := build(pl); err != nil {
-		return nil, nil // for example a rejoin where there is no node
+		return nil // for example a rejoin where there is no node
 	}
-	return titles, lost
+	return titles
 }
 
 func assessed(p nodeops.Procedure, nodes []string, guards []engine.Guard) Assessed {

@@ -24,8 +24,7 @@ func newPlanner(site draft.Site, s planning.Stored, r planning.Request) *draft.P
 
 // Begin implements draft.Frame.
 func (frame) Begin(pl *draft.Planner, d *draft.Plan) {
-	lost := loss.State(pl.In)
-	d.Loss(lost).Lost(loss.ListLost(pl.In, lost)...)
+	d.Loss(loss.State(pl.In))
 	if pl.In.Undone != nil { // A rollback has guards of its own on every step, and asks for no phrase again.
 		return
 	}

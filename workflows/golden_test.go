@@ -281,7 +281,7 @@ func planText(p engine.Plan) string {
 	var b strings.Builder
 	pr := msg.New("en")
 	fmt.Fprintf(&b, "%s\n", pr.S(p.Title))
-	for _, m := range append([]msg.Msg{p.Kept, p.WayBack, p.NoReturn, p.Afterwards}, p.Lost...) {
+	for _, m := range append([]msg.Msg{p.Kept, p.WayBack, p.NoReturn, p.Afterwards, p.Loss.Complete, p.Loss.Summary}, p.Loss.Details...) {
 		if !m.Zero() && m.ID != "rollback.ends" { // that repeats the diagnosis
 			fmt.Fprintf(&b, "%s\n", pr.S(m))
 		}

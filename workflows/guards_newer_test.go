@@ -57,15 +57,18 @@ func TestNothingNewerGoesUnsaid(t *testing.T) {
 			if got := findingOf(t, p, "newer-data-exists"); got.Result != c.result || got.Reason.ID != c.reason || (got.Override != "") != (c.result == engine.Block) {
 				t.Errorf("the guard says %+v", got)
 			}
-			lost := ""
-			if len(p.Lost) > 0 {
-				lost = p.Lost[0].ID
+			lost, sentences := "", p.Loss.Details
+			if !p.Loss.Summary.Zero() {
+				sentences = append([]msg.Msg{p.Loss.Summary}, sentences...)
+			}
+			if len(sentences) > 0 {
+				lost = sentences[0].ID
 			}
 			if lost != c.lost {
-				t.Errorf("what is lost: %v", p.Lost)
+				t.Errorf("what is lost: %v", sentences)
 			}
-			if lost == "lost.newer" && (len(p.Lost[0].Args["objects"].([]string)) != loss.Named+1 || len(p.Lost[0].Args["all"].([]string)) != len(some.Objects)+1) {
-				t.Errorf("the objects: %v", p.Lost[0].Args)
+			if lost == "lost.newer" && (len(sentences[0].Args["objects"].([]string)) != loss.Named+1 || len(sentences[0].Args["all"].([]string)) != len(some.Objects)+1) {
+				t.Errorf("the objects: %v", sentences[0].Args)
 			}
 		})
 	}

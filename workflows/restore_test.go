@@ -128,8 +128,8 @@ func TestEmptyClusterInPlaceOfTheRealOne(t *testing.T) {
 	if _, step := p.Step("snapshot/master-1"); step == nil {
 		t.Error("the data do not come from master-1")
 	}
-	if len(p.Lost) < 2 {
-		t.Errorf("the plan does not say that what the empty cluster holds is lost: %v", p.Lost)
+	if p.Loss.Summary.Zero() || len(p.Loss.Details) == 0 {
+		t.Errorf("the plan does not say that what the empty cluster holds is lost: %v", p.Loss)
 	}
 	p = mustBuild(t, noSite{found: []nodeops.Snapshot{goodSnapshot("master-1")}}, f, v, restoreFrom("master-1"))
 	if final, typed := blocks(p); len(final) > 0 || !slices.Equal(typed, []string{"newer-data-exists"}) {

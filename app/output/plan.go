@@ -86,7 +86,7 @@ func writeLoss(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
 // describeLoss keeps, for a complete replay, the sentence that says up to when that holds: a saved plan is applied later.
 func describeLoss(plan engine.Plan) []msg.Msg {
 	if loss := plan.Loss; loss.Kind == dataloss.None {
-		return append([]msg.Msg{loss.DescribeBriefly(), loss.Reason}, plan.Lost...)
+		return append([]msg.Msg{loss.DescribeBriefly(), loss.Reason, loss.Complete}, loss.Details...)
 	}
 	merged, _ := pernode.MergeSentences(plan.Loss.Describe())
 	return merged

@@ -38,8 +38,8 @@ func WritePlanTerms(w io.Writer, plan engine.Plan, pr *msg.Printer) error {
 	if plan.NoReturnCosts && plan.NoReturnAt() > 0 {
 		plan.WayBack = msg.Msg{} // The step from which a rollback loses writes says that there is one.
 	}
-	if plan.Loss.Kind == dataloss.None && len(plan.Lost) > len(plan.Loss.Details) {
-		plan.Loss.Reason = msg.Msg{} // A replay's sentence in Lost has the same revisions, and up to when that holds.
+	if !plan.Loss.Complete.Zero() {
+		plan.Loss.Reason = msg.Msg{} // That sentence has the same revisions, and up to when that holds.
 	}
 	writeCourse(&b, plan, pr, true)
 	if plan.Loss.Kind != dataloss.None || len(plan.Loss.Details) > 0 { // Only a warning needs to stand apart.

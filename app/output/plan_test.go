@@ -36,9 +36,10 @@ func TestPlanWithoutStepsKeepsItsWarningsAboutData(t *testing.T) {
 	unread := msg.M("lost.unread", "node", "m2", "member", "m2", "aside", "/old")
 	complete := msg.M("replay.lost", "time", "14:00", "from", 1, "revision", 9)
 	loss := dataloss.Statement{Bounds: dataloss.Bounds{Kind: dataloss.None}, Reason: msg.Raw("The reason."), Details: []msg.Msg{unread}}
-	for want, lost := range map[string][]msg.Msg{"acknowledged by 14:00": {complete, unread}, "The reason.": {unread}} {
+	for want, sentence := range map[string]msg.Msg{"acknowledged by 14:00": complete, "The reason.": {}} {
+		loss.Complete = sentence
 		var out strings.Builder
-		testkit.Must(t, WritePlanTerms(&out, engine.Plan{Loss: loss, Lost: lost}, msg.New("en")))
+		testkit.Must(t, WritePlanTerms(&out, engine.Plan{Loss: loss}, msg.New("en")))
 		if !strings.Contains(out.String(), want) || !strings.Contains(out.String(), "m2 could not be compared") {
 			t.Errorf("want %q and the data that was not compared, got\n%s", want, &out)
 		}

@@ -128,12 +128,11 @@ func (pl planner) discardIntermediate(path string) {
 }
 
 // withoutFileCommands returns a blocked plan without the command that reads its snapshot, which is about to be deleted.
-// A plan has its losses only as messages.
 func withoutFileCommands(plan engine.Plan) engine.Plan {
-	plan.Lost = slices.Clone(plan.Lost)
-	for i, m := range plan.Lost {
+	plan.Loss.Details = slices.Clone(plan.Loss.Details)
+	for i, m := range plan.Loss.Details {
 		if m.ID == "moments.lost.more" {
-			plan.Lost[i] = msg.M("archive.intermediate.lost.more")
+			plan.Loss.Details[i] = msg.M("archive.intermediate.lost.more")
 		}
 	}
 	return plan

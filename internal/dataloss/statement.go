@@ -42,6 +42,8 @@ type Statement struct {
 	Summary msg.Msg `json:"summary,omitzero"`
 	// Reason says why nothing is lost, or why the bound is not tighter.
 	Reason msg.Msg `json:"reason,omitzero"`
+	// Complete says up to when a replay or a rescue has every write. It matters because a saved plan is applied later.
+	Complete msg.Msg `json:"complete,omitzero"`
 	// Details name the objects and the nodes.
 	Details []msg.Msg `json:"details,omitempty"`
 	// Settle says what would settle an unknown loss.
@@ -127,7 +129,7 @@ func (s Statement) Label() msg.Msg {
 // Done returns the statement in the past tense, as a report has it.
 func (s Statement) Done() Statement {
 	s.Details = slices.Clone(s.Details)
-	sentences := []*msg.Msg{&s.Summary, &s.Reason, &s.Settle}
+	sentences := []*msg.Msg{&s.Summary, &s.Reason, &s.Complete, &s.Settle}
 	for i := range s.Details {
 		sentences = append(sentences, &s.Details[i])
 	}

@@ -122,8 +122,11 @@ func (j journal) tellsOfLoss() bool {
 		return true
 	}
 	var r struct {
-		Report struct{ Lost []json.RawMessage }
+		Loss struct {
+			Summary json.RawMessage
+			Details []json.RawMessage
+		}
 	}
 	b, err := os.ReadFile(filepath.Join(j.dir, "report.json"))
-	return err == nil && json.Unmarshal(b, &r) == nil && len(r.Report.Lost) > 0
+	return err == nil && json.Unmarshal(b, &r) == nil && len(r.Loss.Summary)+len(r.Loss.Details) > 0
 }

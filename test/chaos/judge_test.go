@@ -152,10 +152,10 @@ func TestLossIsSaid(t *testing.T) {
 		journal, report string
 		broken          int
 	}{
-		"not a word":         {journal: `{"type":"run-started","approval":{"confirm":"nova-lab"}}`, report: `{"report":{"Lost":null}}`, broken: 1},
+		"not a word":         {journal: `{"type":"run-started","approval":{"confirm":"nova-lab"}}`, report: `{"loss":{"kind":"none"}}`, broken: 1},
 		"typed":              {journal: `{"type":"run-started","approval":{"overrides":{"newer-data-exists":"newer-data-exists nova-lab"}}}`},
 		"another phrase":     {journal: `{"type":"run-started","approval":{"overrides":{"restore-while-quorum":"x"}}}`, broken: 1},
-		"told in the report": {journal: `{"type":"run-started"}`, report: `{"report":{"Lost":[{"id":"restore.lost"}]}}`},
+		"told in the report": {journal: `{"type":"run-started"}`, report: `{"loss":{"kind":"at-most","summary":{"id":"restore.lost"}}}`},
 	} {
 		w := folders{dir: t.TempDir()}
 		w.put(t, "state/"+runsBelow+"/r/plan.json", `{"procedure":"rejoin"}`)

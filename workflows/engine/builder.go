@@ -53,9 +53,6 @@ func (b *Builder) Kept(m msg.Msg) *Builder { b.plan.Kept = m; return b }
 // Loss states what the plan loses.
 func (b *Builder) Loss(s dataloss.Statement) *Builder { b.plan.Loss = s; return b }
 
-// Lost adds what will be lost.
-func (b *Builder) Lost(m ...msg.Msg) *Builder { b.plan.Lost = append(b.plan.Lost, m...); return b }
-
 // NoReturn names the stage from which there is no rollback, and why. Its first finished change is the limit, not its end.
 func (b *Builder) NoReturn(stageID string, why msg.Msg) *Builder {
 	b.plan.NoReturnStage, b.plan.NoReturn, b.plan.NoReturnCosts = stageID, why, false
@@ -179,7 +176,6 @@ func (b *Builder) build(stages []Stage, refused bool) (Plan, error) {
 		p.NoReturn, p.NoReturnStage, p.NoReturnCosts, p.WayBack, p.Afterwards = msg.Msg{}, "", false, msg.Msg{}, msg.Msg{}
 	}
 	p.Stages, p.Checks = slices.Clone(p.Stages), slices.Clone(p.Checks)
-	p.Lost = slices.Clone(p.Lost)
 	var err error
 	if p.Input, err = json.Marshal(b.input); err != nil {
 		return Plan{}, fmt.Errorf("%w: input: %w", ErrInvalidPlan, err)

@@ -70,7 +70,7 @@ func TestBuildRefusesWhatTheLoopCannotRun(t *testing.T) {
 
 func TestBuildCollectsWhatTheScreenShows(t *testing.T) {
 	p := build(t, demo().Nodes("n3", "n1").Guards(guardThat(Warn, ""), guardThat(Block, "type this")).
-		Estimate(90*time.Second).Kept(msg.Raw("kept")).Lost(msg.Raw("lost")).NoReturn("move", msg.Raw("gone")))
+		Estimate(90*time.Second).Kept(msg.Raw("kept")).NoReturn("move", msg.Raw("gone")))
 	if got := strings.Join(p.Nodes, " "); got != "n3 n1 n2" {
 		t.Errorf("nodes %s", got)
 	}

@@ -54,14 +54,14 @@ type Plan struct {
 	// run's journal when the plan was made.
 	Undoes    string `json:"undoes,omitempty"`
 	UndoesSeq uint64 `json:"undoes_seq,omitempty"`
-	// Kept says what happens to data ("Nothing is deleted: …"), Lost what will
-	// be lost, NoReturn why there is no rollback from the stage it names.
-	Kept          msg.Msg   `json:"kept"`
-	Lost          []msg.Msg `json:"lost,omitempty"`
-	NoReturn      msg.Msg   `json:"no_return,omitzero"`
-	NoReturnStage string    `json:"no_return_stage,omitempty"` // ID of the stage
-	// Loss is what the plan loses, and all that is shown of that. Lost is kept for scripts. Neither is part of Hash.
+	// Kept says what happens to data ("Nothing is deleted: …"), and NoReturn why there is no rollback from the stage it names.
+	Kept          msg.Msg `json:"kept"`
+	NoReturn      msg.Msg `json:"no_return,omitzero"`
+	NoReturnStage string  `json:"no_return_stage,omitempty"` // ID of the stage
+	// Loss is what the plan loses. It is not part of Hash.
 	Loss dataloss.Statement `json:"loss,omitzero"`
+	// Lost is only in stored plans of earlier versions, which may have no Loss.
+	Lost []msg.Msg `json:"lost,omitempty"`
 	// SideEffects are what the plan undoes or widens. They are not part of Hash, and plans of earlier versions lack them.
 	SideEffects []sideeffect.Effect `json:"side_effects,omitempty"`
 	// NoReturnCosts: there is a rollback from that stage on, but it costs what

@@ -35,7 +35,6 @@ type RunInfo struct {
 	Cluster     string
 	Environment string
 	Title       msg.Msg
-	Lost        []msg.Msg          // see Plan.Lost
 	Loss        dataloss.Statement // what is lost when it comes to its end
 	Started     time.Time
 	Ended       time.Time // zero while it runs, or after a crash
@@ -145,7 +144,7 @@ func Info(dir, id string) (RunInfo, error) {
 func NewInfo(dir, id string, plan Plan, s State, active bool) RunInfo {
 	info := RunInfo{
 		ID: id, Dir: filepath.Join(dir, id), Procedure: plan.Procedure, Cluster: plan.Cluster,
-		Environment: plan.Environment, Title: plan.Title, Lost: plan.Lost, Loss: plan.Loss, Started: s.Started, Ended: s.Ended,
+		Environment: plan.Environment, Title: plan.Title, Loss: plan.Loss, Started: s.Started, Ended: s.Ended,
 		Outcome: s.Outcome, Error: s.Error, Changed: s.Changed, Version: s.Version,
 		Undoes: plan.Undoes, Undoable: CanUndo(plan, s) == nil, Begun: s.Begun, Active: active, Unknown: s.Unknown(), Events: s.LastSeq,
 	}

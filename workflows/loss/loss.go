@@ -320,20 +320,6 @@ func widenByReplaced(in *planning.Input, s dataloss.Statement, stays func(etcdop
 	return s
 }
 
-// ListLost returns the statement as the field `lost` has it, for scripts that were written before `loss`.
-func ListLost(in *planning.Input, s dataloss.Statement) []msg.Msg {
-	switch r := in.Request.Replay; {
-	case s.Kind == dataloss.None && !r.CompleteAt.IsZero():
-		complete := msg.M("replay.lost", "time", msg.Stamp(r.CompleteAt), "from", r.BaseRevision, "revision", in.Snapshots[0].Revision)
-		return append([]msg.Msg{complete}, s.Details...)
-	case r.Missing > 0 && in.Request.Rescue == nil:
-		return append([]msg.Msg{s.Summary, msg.M("recovery.lost.gap", "n", r.Missing)}, s.Details...)
-	case s.Summary.Zero():
-		return s.Details
-	}
-	return append([]msg.Msg{s.Summary}, s.Details...)
-}
-
 // replacesData reports whether a plan gives a member that has data other data, by a join.
 func replacesData(in *planning.Input) bool {
 	if !in.JoinsKubeadmNode() || len(in.Request.Nodes) != 1 {

@@ -174,6 +174,9 @@ func narrowByReplay(in *planning.Input, s dataloss.Statement, oneHistory bool, g
 	default:
 		none := stateNone(msg.M("loss.reason.complete", "sum", sum))
 		none.Details = s.Details
+		if !r.CompleteAt.IsZero() {
+			none.Complete = msg.M("replay.lost", "time", msg.Stamp(r.CompleteAt), "from", r.BaseRevision, "revision", revision)
+		}
 		return none
 	}
 	return s

@@ -45,11 +45,7 @@ func Build(dir string, plan workflows.Opened, state engine.State, after Look, fi
 		r.Loss = plan.Loss.Done()
 		leadToCluster(r.Loss.Details, engine.OriginOf(dir).Flags())
 	}
-	if r.Summary.Loss = r.Loss; destroyed {
-		for _, lost := range plan.Lost {
-			r.Summary.Lost = append(r.Summary.Lost, lost.Done())
-		}
-	}
+	r.Summary.Loss = r.Loss
 	r.NoWrites = plan.WritesStopped(state, after.Facts, after.Verdict)
 	r.Summary.Happened = append(plan.WhatHappened(), outage(r.NoWrites))
 	if r.History = listTurns(plan, state); state.Resumes > 0 {
@@ -317,7 +313,7 @@ func (r *Report) files(dir string, plan workflows.Opened, after Look) {
 		r.Summary.Files = append(r.Summary.Files, File{Title: msg.M(title), Node: n.Node, Path: path})
 		// Until the end is proved, the copies and the old data are the way back. Objects that only one
 		// member had lie nowhere else.
-		only := slices.ContainsFunc(r.Summary.Lost, func(m msg.Msg) bool {
+		only := slices.ContainsFunc(r.Loss.ListSentences(), func(m msg.Msg) bool {
 			return strings.HasPrefix(m.ID, "lost.newer") && m.Args["aside"] == path
 		})
 		if r.Summary.Proved && !only {

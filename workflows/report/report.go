@@ -47,7 +47,7 @@ type Report struct {
 	LookedAt time.Time `json:"looked_at,omitzero"`
 	// NoWrites is the time in which nothing could be written, if there was any.
 	NoWrites *workflows.Outage `json:"no_writes,omitempty"`
-	// Loss is what the run has lost. Summary.Lost is kept for scripts.
+	// Loss is what the run has lost.
 	Loss     dataloss.Statement `json:"loss,omitzero"`
 	Summary  Summary            `json:"report"`
 	Timeline []Step             `json:"timeline"`
@@ -84,7 +84,7 @@ type Summary struct {
 	Headline  msg.Msg        `json:"Headline"`
 	Proofs    []verify.Proof `json:"Proofs"`
 	Changes   []Change       `json:"Changes"`
-	Lost      []msg.Msg      `json:"Lost"` // empty: nothing
+	Lost      []msg.Msg      `json:"Lost,omitempty"` // only in stored reports of earlier versions
 	Todo      []Todo         `json:"Todo"`
 	Files     []File         `json:"Files"`
 	Cleanup   []Cleanup      `json:"Cleanup"`
