@@ -37,20 +37,21 @@ import (
 	"github.com/novatui/novatui/workflows/report"
 )
 
-// listCommands returns a command with its flags and subcommands, under each of its names.
-func listCommands(parent string, c *cobra.Command) (lines []string) {
-	for _, name := range append([]string{c.Name()}, c.Aliases...) {
-		path := parent + name
-		lines = append(lines, path)
-		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-			lines = append(lines, fmt.Sprintf("%s --%s %s", path, f.Name, f.Value.Type()))
-			if f.Shorthand != "" {
-				lines = append(lines, fmt.Sprintf("%s -%s is --%s", path, f.Shorthand, f.Name))
-			}
-		})
-		for _, sub := range c.Commands() {
-			lines = append(lines, listCommands(path+" ", sub)...)
+// listCommands returns a command with its flags and subcommands, as far as the help shows them.
+func listCommands(parent string, c *cobra.Command) []string {
+	if c.Hidden {
+		return nil
+	}
+	path := parent + c.Name()
+	lines := []string{path}
+	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		lines = append(lines, fmt.Sprintf("%s --%s %s", path, f.Name, f.Value.Type()))
+		if f.Shorthand != "" {
+			lines = append(lines, fmt.Sprintf("%s -%s is --%s", path, f.Shorthand, f.Name))
 		}
+	})
+	for _, sub := range c.Commands() {
+		lines = append(lines, listCommands(path+" ", sub)...)
 	}
 	return lines
 }
@@ -84,8 +85,20 @@ var schemaTypes = map[string]reflect.Type{
 	"recover": reflect.TypeFor[recovered.Document](), "bundle": reflect.TypeFor[bundle.Bundle](),
 }
 
+// storedSchemas are those of the files that a later version has to read.
+var storedSchemas = []string{"bundle", "copies", "drill-host", "drill-result", "event", "lease-on-node", "origin", "plan", "report", "secret-access"}
+
+// TestGoldenJSON pins all of a stored schema. Of the others it pins what the manual documents, which is listed by hand.
 func TestGoldenJSON(t *testing.T) {
-	var lines []string
+	lines := append(listJSONFields(t), listJSONValues(t)...)
+	pinned.Require(t, "testdata/promised/documented-json.txt", lines)
+	pinned.Check(t, "testdata/promised/stored-json.txt", slices.DeleteFunc(lines, func(line string) bool {
+		schemas, _, _ := strings.Cut(line, " ")
+		return !slices.ContainsFunc(strings.Split(schemas, ","), func(schema string) bool { return slices.Contains(storedSchemas, schema) })
+	}))
+}
+
+func listJSONFields(t *testing.T) (lines []string) {
 	for schema, typ := range schemaTypes {
 		lines = append(lines, pinned.ListJSONFields(schema+" ", typ)...)
 	}
@@ -97,13 +110,11 @@ func TestGoldenJSON(t *testing.T) {
 		t.Errorf("snapshot verify has the fields %q, want %q", verify, want)
 	}
 	lines = append(lines, pinned.ListJSONFields("copies .copies", reflect.TypeFor[[]etcddb.Copy]())...)
-	lines = append(lines, pinned.ListJSONFields("lease-on-node ", reflect.TypeFor[engine.Holder]())...)
-	pinned.Check(t, "testdata/promised/json.txt", lines)
+	return append(lines, pinned.ListJSONFields("lease-on-node ", reflect.TypeFor[engine.Holder]())...)
 }
 
-// TestGoldenJSONValues pins the words that scripts compare a field with.
-func TestGoldenJSONValues(t *testing.T) {
-	var lines []string
+// listJSONValues returns the words that scripts compare a field with.
+func listJSONValues(t *testing.T) (lines []string) {
 	source := pinned.OpenSource(t, "../..")
 	for schema, typ := range schemaTypes {
 		lines = append(lines, source.ListJSONValues(schema+" ", typ)...)
@@ -131,7 +142,7 @@ func TestGoldenJSONValues(t *testing.T) {
 		id, _, _ := strings.Cut(rule.ID, "/")
 		add("diagnose,explain .causes[].id", id)
 	}
-	pinned.Check(t, "testdata/promised/json-values.txt", lines)
+	return lines
 }
 
 // listGuardIDs finds the guards by their titles, which the guards' own tests require.
@@ -165,14 +176,14 @@ var convertedFields = map[string]reflect.Type{
 }
 
 func TestEveryDocumentedSchemaIsPinned(t *testing.T) {
-	fields := "\n" + read(t, "testdata/promised/json.txt")
+	fields := "\n" + read(t, "testdata/promised/documented-json.txt") + read(t, "testdata/promised/stored-json.txt")
 	schemas := regexp.MustCompile(`novatui/([a-z-]+)/v1`).FindAllStringSubmatch(read(t, "../../docs/reference/scripting.md"), -1)
 	if len(schemas) == 0 {
 		t.Fatal("docs/reference/scripting.md names no schema")
 	}
 	for _, schema := range schemas {
 		if !strings.Contains(fields, "\n"+schema[1]+" ") {
-			t.Errorf("%s is not in schemaTypes", schema[0])
+			t.Errorf("no field of %s is in testdata/promised", schema[0])
 		}
 	}
 }

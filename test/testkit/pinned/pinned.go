@@ -15,9 +15,8 @@ import (
 
 var update = flag.Bool("golden-update", false, "add new lines to the pinned lists")
 
-// Check fails if a line of the file at path is not among the current ones, or the other way round.
-// With -golden-update it adds new lines to the file. It never removes one.
-func Check(t *testing.T, path string, current []string) {
+// Require fails if a line of the file at path is not among the current ones. It returns the file's lines.
+func Require(t *testing.T, path string, current []string) []string {
 	t.Helper()
 	content, err := os.ReadFile(path)
 	if err != nil {
@@ -27,6 +26,14 @@ func Check(t *testing.T, path string, current []string) {
 	for _, line := range subtract(promised, current) {
 		t.Errorf("promised in %s, and gone: %s", path, line)
 	}
+	return promised
+}
+
+// Check is Require, and also fails if the file lacks a current line.
+// With -golden-update it adds new lines to the file. It never removes one.
+func Check(t *testing.T, path string, current []string) {
+	t.Helper()
+	promised := Require(t, path, current)
 	added := subtract(current, promised)
 	switch {
 	case len(added) == 0:
