@@ -8,7 +8,9 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
+	"github.com/novatui/novatui/etcdops/logs/logread"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
+	"github.com/novatui/novatui/etcdops/logs/logsource"
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
@@ -34,24 +36,14 @@ func readLog(causes *causeBuilder, view clusterView, c *nodeCase) (unused etcdop
 	return unused
 }
 
-// findFatalLine returns the index of the line with which a process began to die, or -1. Go repeats a panic in the lines
-// that follow, with less detail.
+// findFatalLine returns the index of the line with which a process began to die, or -1.
 func findFatalLine(r *run) int {
-	const repeatsWithin = 3
-	first := -1
-	for i := len(r.lines) - 1; i > r.served && (first < 0 || first-i <= repeatsWithin); i-- {
-		if isFatal(r.lines[i]) {
-			first = i
+	for _, exit := range logread.ListExits(r.Entries[r.served+1:]) {
+		if exit.Speaker == logsource.Etcd {
+			return exit.Place - r.Entries[0].Place
 		}
 	}
-	return first
-}
-
-// isFatal reports whether etcd or the Go runtime ends the process with a line.
-func isFatal(l etcdlog.Line) bool {
-	isStart := func(prefix string) bool { return strings.HasPrefix(l.Msg, prefix) }
-	return l.Origin == etcdlog.Etcd &&
-		(l.Level == "fatal" || l.Level == "panic" || slices.ContainsFunc([]string{"panic: ", "fatal error: ", "unexpected fault address"}, isStart))
+	return -1
 }
 
 // isJournalOutdated reports whether the journal ends long before the service came into its
@@ -208,7 +200,7 @@ func lastWords(c *nodeCase) []etcdops.Evidence {
 		bad := l.IsError() ||
 			l.Level == "" && l.Origin == etcdlog.Etcd && strings.TrimSpace(l.Msg) != "" && !isFrame(l.Msg) ||
 			l.Origin == etcdlog.Systemd && strings.Contains(l.Msg, "exited")
-		if bad {
+		if bad && !r.Entries[i].IsFallout {
 			list = append(list, etcdops.Evidence{Source: "log", Node: c.facts.Node, Line: l.N, Text: l.Text})
 		}
 	}

@@ -93,7 +93,11 @@ func isMeasured(c etcdops.Cause) bool {
 
 // quotesFatalLine reports whether a cause stands for a fatal line that no rule knows. Nothing shows what that follows from.
 func quotesFatalLine(c etcdops.Cause) bool {
-	return c.ID == "unknown" && len(c.Evidence) > 0 && isFatal(etcdlog.Parse(nodeops.LogLine{Text: c.Evidence[0].Text}))
+	if c.ID != "unknown" || len(c.Evidence) == 0 {
+		return false
+	}
+	runs := splitRuns([]etcdlog.Line{etcdlog.Parse(nodeops.LogLine{Text: c.Evidence[0].Text})})
+	return findFatalLine(&runs[0]) >= 0
 }
 
 func hasCertOutOfDate(n nodeops.NodeFacts, at time.Time) bool {

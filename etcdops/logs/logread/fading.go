@@ -24,8 +24,6 @@ func (e *Entry) canFade() bool {
 	return e.End == nil && len(e.about) > 0 && e.about[0] != alarm && !e.IsFatal() && e.Speaker != logsource.Unknown
 }
 
-func (e *Entry) isShutdown() bool { return strings.Contains(e.lower, "shutting down") }
-
 // isUp reports whether a process has served. A rotated log begins after the start.
 func (p *Process) isUp() bool { return p.Served > 0 || !p.HasBanner && !p.hasConfig }
 
@@ -44,7 +42,7 @@ func (c *calmSpell) extend(e *Entry, p *Process) {
 	case e.IsFatal() && e.End == nil:
 		c.isBroken = true
 	case !e.isTimed, isEtcd && !p.isUp():
-	case isEtcd && e.isShutdown() && p == c.process: // What follows it is no sign of work.
+	case isEtcd && e.beginsShutdown() && p == c.process: // What follows it is no sign of work.
 		c.from, c.to = nil, nil
 	case c.to == nil && e.IsRemark() && len(e.about) == 0:
 		c.from, c.to, c.process = e, e, p
@@ -161,5 +159,5 @@ func (s *Source) isRunning() bool {
 	if s.Program != logsource.Etcd {
 		return !slices.ContainsFunc(s.Entries, func(e *Entry) bool { return e.End == nil && e.IsFatal() })
 	}
-	return p.isUp() && !p.hasDied && !p.HasEnded && !slices.ContainsFunc(p.Entries, (*Entry).isShutdown)
+	return p.isUp() && !p.hasDied && !p.HasEnded && !slices.ContainsFunc(p.Entries, (*Entry).beginsShutdown)
 }

@@ -68,6 +68,8 @@ type Entry struct {
 	End *Entry
 	// HasFaded says that no success ends the line: the program has gone on until End without repeating it.
 	HasFaded bool
+	// IsFallout says that the line is a result of its program's shutdown, and so no reason for it.
+	IsFallout bool
 
 	lower    string // the message and the error
 	isTimed  bool   // the time is the line's own
@@ -145,6 +147,7 @@ func (s *Source) trace() {
 		}
 	}
 	s.splitProcesses()
+	s.markFallout()
 	s.endBySuccess()
 	s.endByRestart()
 	s.reopenLoop()

@@ -35,7 +35,7 @@ var (
 	// plainHead begins a record that is no JSON: etcd's own up to 3.4, a runtime's, logrus'.
 	plainHead = regexp.MustCompile(`\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6} [DINWEC] \| |\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d) std(?:err|out) [FP] |\btime="[^"]{10,40}" level=`)
 	// lineHead begins a record of its own whatever stands before it.
-	lineHead = regexp.MustCompile(`^(?:\{"|panic: |fatal error: |goroutine \d|\d{4}[-/]\d\d[-/]\d\d[ T]\d\d:|time=")`)
+	lineHead = regexp.MustCompile(`^(?:\{"|panic: |fatal error: |goroutine \d|\d{4}[-/]\d\d[-/]\d\d[ T]\d\d:|time="|(?:Warning|Normal) {2,}[A-Z])`)
 	// endsInMidSentence matches an error that its author has wrapped, if the next line is indented.
 	endsInMidSentence = regexp.MustCompile(`(?i)(?:failed|cannot|unable to) .*(?:[^d]:| to| for| with| =)$`)
 	// lookalikes are letters that look like others, or like nothing.
@@ -181,7 +181,7 @@ func belongs(record, line string) (glue string, joined bool) {
 	if record == "" || record == "{" || strings.TrimSpace(next) == "" || namesOthers(next) && !etcdlog.IsUnfinished(record) {
 		return "", false
 	}
-	if at := journalHead.FindStringIndex(next[:min(len(next), aroundCut)]); at != nil && at[0] == 0 {
+	if at := journalHead.FindStringIndex(next[:min(len(next), aroundCut)]); at != nil && at[0] == 0 || isCutByTalos(record) {
 		return "", false
 	}
 	if etcdlog.HasPrefix(next) || lineHead.MatchString(next) {
@@ -256,4 +256,9 @@ func longWords(text string) (bits []uint64) {
 		bits = append(bits, set[:]...)
 	}
 	return bits
+}
+
+// isCutByTalos matches a record that Talos has shortened for the kernel's log, and that nothing continues.
+func isCutByTalos(record string) bool {
+	return strings.HasSuffix(record, "...") && strings.Contains(record, "[talos] ")
 }

@@ -41,6 +41,6 @@ func Recognize(of logsource.Speaker, lines []string) []logrules.Finding {
 	}
 	s, m := &Source{Program: of, Entries: b.listEntries("")}, logrules.For(logrules.Kubernetes).NewMatcher(logrules.KeepFirst, nil)
 	s.trace()
-	s.ShowTo(m, 0, func(e *Entry) bool { return !e.IsOver() })
+	s.ShowTo(m, 0, func(e *Entry) bool { return !e.IsOver() && !e.IsFallout })
 	return m.Best()
 }

@@ -141,7 +141,7 @@ func isLogrus(head string) bool {
 
 // fatalPrefixes begin the last words of a program that prints them without a log format.
 var fatalPrefixes = []string{
-	"Error: ", "error: ", "error execution phase ", "panic: ", "fatal error: ", "FATA", "open /", "stat /", "failed to create listener",
+	"Error: ", "error: ", "error execution phase ", "panic: ", "fatal error: ", "unexpected fault address", "FATA", "open /", "stat /", "failed to create listener",
 	"invalid configuration: ",
 }
 
