@@ -196,6 +196,7 @@
   do_not: [rejoin-now]
   variants:
     v2-data: { do: [migrate-v2], do_not: [rejoin-now] }
+    v2-wal: { do: [snapshot-v2-wal], do_not: [rejoin-now] }
     skipped: { do: [upgrade-stepwise], do_not: [rejoin-now] }
     downgraded: { do: [upgrade-back], do_not: [rejoin-now] }
 - id: known-bug

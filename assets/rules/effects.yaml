@@ -21,7 +21,7 @@ restarts-unit:
 # Expects a restart alone to end the fault.
 relies-on-restart:
   explain.rancher.*: renew defrag
-  explain.kube.*.do: kube-cert-expired.loopback
+  explain.kube.*.do: join-server-down kube-cert-expired.loopback
   explain.kube.*.do.rancher: cert-expired.etcd-client kube-cert-expired
   explain.renew.*: k0s
 
@@ -114,19 +114,20 @@ unguarded:
     fix-config fix-dns fix-initial-cluster fix-network fix-owner fix-version forward-again free-port free-space fresh-dir give-memory
     issue-own-certs look-at-log look-for-oom look-for-release match-peer-url match-scheme measure-load migrate-v2 move-off-loopback new-serial other-snapshot
     raise-fd-limit read-exit read-reason readdress renew-certs repair-disk repair-others-first resume-run salvage-there save-before-mount
-    set-join-option set-token snapshot-survivors start-second start-together stop-foreign try-newer unset-reset update-peer-url upgrade
+    set-join-option set-token snapshot-v2-wal snapshot-survivors start-second start-together stop-foreign try-newer unset-reset update-peer-url upgrade
     check-own-query undo-or-apply-edit upgrade-back upgrade-stepwise wait-or-promote write-peer-url
   diagnosis.dont.*: add-another assume-stopped auth-rebuild delete-db delete-in-data-dir delete-snapshots delete-wal disarm-first
     interrupt-quorum kill-blindly let-it-serve new-certs-before-clock newer-in-vain old-address-elsewhere rejoin-stranger remove-listed
     remove-without-quorum renew-same-names replace-on-bad-disk reset-again restart-survivor skip-hash-check start-there start-unjoined
     trust-odd-member unmask-by-hand wipe-newer
   distro.do.*: address free-space install renew-certs stop upgrade wait
-  explain.do.*: add-first assumed-k3s diagnose endpoints etcd-log etcdctl-defrag etcdctl-flags failed-unit find-diverged find-out killall
+  explain.do.*: add-first assumed-k3s command-failed diagnose endpoints etcd-log etcdctl-defrag etcdctl-flags failed-unit find-diverged find-out killall
     live-objects most-objects own-certificate own-kubeconfig own-tools peer-off peers-gone peers-off pod-names quorum-first restart-failed
-    second serving-secret start-others static-pod talos-defrag tell-apart their-certificate uncut unit-flags version-change who-stops
+    second start-others static-pod talos-defrag tell-apart their-certificate uncut unit-flags version-change who-stops
   explain.rancher.*: config dont-db learner membership own-database quorum version
   explain.kube.*.do.rancher: auth-denied initial-cluster-mismatch.localhost wal-behind-db.unproved
   explain.kube.*.do: apiserver-down apiserver-down.config apiserver-down.crash-loop apiserver-down.loopback apiserver-down.silent
+    apiserver-down.unrendered
     apiserver-down.waiting apiserver-etcd-endpoint apiserver-etcd-endpoint.tls auth-denied auth-denied.password auth-denied.token
     bad-config.chart-member bad-config.etcdctl bad-config.fatal bad-config.member-id bad-config.node-password bad-config.peer-port
     bad-config.reset-done bad-config.reset-with-server bad-config.token ca-mismatch cert-bad.etcdctl cert-bad.etcdctl-files
@@ -136,7 +137,7 @@ unguarded:
     data-empty disk-full.node dns.apiserver encryption-key-missing encryption-key-missing.kms etcd-down etcd-down.awaited etcd-down.chart
     etcd-down.join etcd-down.preparing etcd-down.reported etcd-down.some etcd-down.time etcd-down.unreachable etcd-down.waiting etcd-timeout
     etcd-timeout.elections fd-limit.inotify file-missing image-missing initial-cluster-mismatch.address
-    initial-cluster-mismatch.address-alone initial-cluster-mismatch.localhost initial-cluster-mismatch.not-listed join-server-down
+    initial-cluster-mismatch.address-alone initial-cluster-mismatch.localhost initial-cluster-mismatch.not-listed
     join-server-down.agent join-token-expired known-bug.server kube-cert-expired kube-cert-expired.embedded kubeconfig-wrong.anonymous
     kubelet-cert-expired.csr kubelet-down kubelet-down.config kubelet-down.rke2 kubelet-down.unhealthy lease-lost listen-addr-absent.fatal
     load-balancer-down manifest-duplicate manifest-invalid manifest-invalid.command member-unstarted network-partition.ports
@@ -147,7 +148,7 @@ unguarded:
     runtime-down.cri runtime-down.database runtime-down.plugin scheduler-down service-account-key-changed snapshot-failed.concurrent snapshot-failed.s3
     snapshot-file-bad.copied snapshot-file-bad.crash snapshot-file-bad.path swap-on unknown-flag unknown-flag.fatal unknown.answered
     unknown.component unknown.etcdctl unknown.kubectl unknown.refused unknown.server version-mismatch.etcdctl-v2 version-mismatch.etcdutl
-    version-mismatch.mixed version-mismatch.v2-client wal-behind-db.unproved webhook-down
+    version-mismatch.kubelet version-mismatch.mixed version-mismatch.v2-client wal-behind-db.unproved webhook-down
   explain.failure.*.do: address arch assertion auth-setup binary binary-busy bootstrap cgroup closed conntrack cpu data-gone defrag denied
     dependency dial-denied directory discovery disk-full ends etcd exec-denied file-system file-type flag forbidden gateway growth handshake
     hardening image immutable io ip-family join kernel learner lease leave lookup members-differ memory missing module mount-point no-shell
@@ -156,11 +157,14 @@ unguarded:
     tls-own tls-scheme tls-source tls-trust tls-unset tls-usage too-large transfer unauthorized unit unit-file unreachable unscheduled url
     usage user v2-api v2-command validity value variable version volume
   explain.clue.*.do: big-read bridge clusters deleted-data deleted-keys empty exit-crashed exit-denied exit-killed exit-missing full futile gateway
-    inodes leaders listener local-peer memory metrics nat noexec own-members own-nodes owner peer-port quota revisions sizes slow wildcard
+    inodes leaders listener local-peer memory metrics nat no-kubeconfig noexec own-members own-nodes owner peer-port quota revisions
+    service sizes skew slow unlisted wildcard
   explain.doubt.*.do: checksum downgrade endpoints lock peer reboot recover sockets validity zombies
   explain.operation.*.do: add join remove restore tool-crash upgrade
   explain.subject.*.do: auth bucket clients config discovery encryption external hash members network node peers pod raft snapshot space
     storage tls version
+  explain.config.*.do: k0s openshift rke talos
+  explain.failed-start.*.do: join-server-down kube-cert-expired
   explain.next.*: quorum-not-known which-cluster
   explain.renew.*: kops openshift rke talos
   explain.*.do: no-error pasted.snapshot-file-bad

@@ -387,6 +387,8 @@
   match:
     - {line: SIGSEGV}
     - {regexp: ['^panic: runtime error', '^fatal error: ']}
+    # The API server aborts a request that has timed out by a panic.
+    - {line: [Observed a panic, " panicked: ", panic serving], not: [killing connection/stream, abort Handler]}
 - id: flag
   cause: unknown-flag
   exits: true
@@ -459,6 +461,7 @@
         - '(?:unknown|undefined) (?:auto-compaction|logger)'
         - 'cannot (?:set|bind both) --'
         - 'environment variable .*(?:empty|not set|required)'
+  values: ['" for "(?:-\w, )?--(?P<object>[\w-]+)" flag', '" for flag -+(?P<object>[\w-]+)']
 - id: variable
   cause: bad-config
   match:

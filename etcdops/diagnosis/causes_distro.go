@@ -270,6 +270,9 @@ func describeStartFailure(n nodeops.NodeFacts, f logrules.Finding, evidence etcd
 		ID: f.Cause, Node: n.Node, Confidence: f.Confidence, Outside: true, Evidence: []etcdops.Evidence{evidence},
 		Title: msg.M(id+".title", args...), Why: msg.M(id+".why", args...), Do: []msg.Msg{msg.M(id+".do", args...)},
 	}
+	if instead := "explain.failed-start." + f.Cause + ".do"; msg.Known(instead) { // The usual advice relies on a start.
+		c.Do = []msg.Msg{msg.M(instead, args...)}
+	}
 	if msg.Known(id + ".dont") {
 		c.DoNot = []msg.Msg{msg.M(id+".dont", args...)}
 	}

@@ -189,10 +189,9 @@
   match:
     - {msg: ["failed to validate schema", "invalid downgrade; server version is lower than determined cluster version"], level: [error, panic, fatal]}
     - {error: ["is not supported"], msg: ["discovery failed", "bootstrap failed"]}
-    - {text: "detected disallowed v2 wal for stage"}
     - {text: "incompatible with current running cluster"}
     - {msg: "cluster cannot be downgraded"}
-  from: etcd server/storage/schema, server/etcdserver/version; etcd issue 20809; facts of 3.7 data under 3.6
+  from: etcd server/storage/schema, server/etcdserver/version; facts of 3.7 data under 3.6
 - id: nospace-alarm/says
   confidence: certain
   healthy: true

@@ -231,8 +231,22 @@
   confidence: certain
   variant: v2-data
   match:
-    - {text: ["illegal v2store content", "detected disallowed custom content in v2store", "detected disallowed custom content in v2store for stage"]}
-  from: etcd server/etcdserver/bootstrap.go
+    - {text: ["illegal v2store content", "detected disallowed custom content in v2store", "detected disallowed custom content in v2store for stage", "detected custom content in v2store"]}
+  from: etcd server/etcdserver/bootstrap.go; etcdutl check v2store
+- id: version-mismatch/v2-wal
+  confidence: certain
+  variant: v2-wal
+  match:
+    - {text: ["detected disallowed v2 wal…", "detected custom v2 content in…"]}
+  from: etcd server/etcdserver/apply_v2.go; etcdutl check v2store; the upgrade guide for 3.6; measured with 3.5.35 and 3.6.16
+- id: version-mismatch/older-than-data
+  confidence: certain
+  variant: downgraded
+  last: true
+  match:
+    - {text: ["cluster cannot be downgraded", "is lower than determined cluster version"]}
+    - {msg: ["failed to validate schema", "bootstrap failed", "discovery failed"], text: "version \"3.…", error: "is not supported"}
+  from: etcd server/storage/schema/schema.go, server/etcdserver/version/downgrade.go; measured with 3.7 data under 3.6
 - id: version-mismatch/tool
   confidence: likely
   pasted: true

@@ -129,6 +129,15 @@
   commands:
     any: ["ls -l {file}"]
   from: k8s.io/apiserver pkg/server/options; kubernetes cmd/kube-apiserver/app
+- id: apiserver-down/unrendered
+  general: true
+  confidence: likely
+  match:
+    - {line: [RenderConfigsStaticPodController, RenderSecretsStaticPodController, ControlPlaneStaticPodController], and: [[controller failed]]}
+  overrules: [bad-config]
+  commands:
+    talos: [talosctl version, talosctl get staticpods]
+  from: Talos's controllers that write the control plane's static pods and their files; talos issues 9091, 13445
 - id: apiserver-down/config
   general: true
   confidence: likely
@@ -384,6 +393,24 @@
   commands:
     kubeadm: [kubeadm version -o short, kubelet --version, "{kubectl} version"]
   from: kubeadm phases/upgrade/policy.go
+- id: version-mismatch/kubelet
+  confidence: likely
+  compare: kubelet-newer
+  match:
+    - line: &unknown-to-server [is not a known field selector, field label not supported, the server could not find the requested resource]
+      and: [[failed to list, failed to watch]]
+      not: [PartialObjectMetadata, Unstructured] # These are the informers of custom resources.
+  on: control-plane
+  commands: &show-versions
+    any: ["{kubectl} get nodes", "{kubectl} --server https://127.0.0.1:6443 --tls-server-name kubernetes version"]
+  from: Kubernetes' version skew policy; k8s.io/apimachinery pkg/runtime/conversion.go; kubernetes issue 127316
+- id: version-mismatch/kubelet
+  confidence: possible
+  match:
+    - {program: kubelet, line: *unknown-to-server, and: [[failed to list, failed to watch]]}
+  on: control-plane
+  commands: *show-versions
+  from: Kubernetes' version skew policy. A kubelet lists only built-in resources
 - id: bad-config/control-plane-join
   confidence: certain
   match:

@@ -20,6 +20,13 @@ func TestCluesDependOnTheirValues(t *testing.T) {
 		{"owner", "open /srv/etcd/member/snap/db: permission denied\ndrwx------ 4 root root 29 Feb 12 09:14 member", "root root", "etcd etcd"},
 		{"memory", "dial tcp 10.5.0.11:2379: connect: connection refused\ntotal used free shared buff/cache available\nMem: 3.8Gi 3.5Gi 90Mi 1Mi 200Mi 120Mi", "120Mi", "1,2Gi"},
 		{"listener", "dial tcp 10.5.0.11:2379: connect: connection refused\nLISTEN 0 128 127.0.0.1:2379 *:*", "127.0.0.1", "*"},
+		{"listener", `{"level":"info","caller":"embed/etcd.go:135","msg":"configuring client listeners","listen-client-urls":["https://10.5.0.11:2379"]}
+Error: dial tcp 127.0.0.1:2379: connect: connection refused`, "10.5.0.11", "0.0.0.0"},
+		{"unlisted", "1a2b3c4d5e6f7a8b, started, oak, https://10.5.0.11:2380, https://10.5.0.11:2379\nError: dial tcp 10.5.0.19:2379: i/o timeout", ".19", ".11"},
+		{"no-kubeconfig", `Failed to watch *v1.Pod: Get "http://localhost:8080/api/v1/pods": dial tcp 127.0.0.1:8080: connect: connection refused`, "localhost", "oak-1"},
+		{"service", "Failed to watch *v1.Pod: dial tcp 10.96.0.1:443: i/o timeout", "10.96.0.1", "10.5.0.1"},
+		{"skew", "Server Version: v1.29.4\noak-4 NotReady <none> 90d v1.30.0", "1.30", "1.26"},
+		{"skew", "Server Version: v1.34.4\noak-4 NotReady <none> 90d v1.30.0", "1.34", "1.33"},
 		{"nat", "dial tcp 10.0.2.15:2379: connect: connection refused\n", ".15", ".151"},
 		{"bridge", "dial tcp 172.17.0.1:2379: connect: connection refused\n", "0.1:", "0.2:"},
 		{"local-peer", "1a2b3c4d5e6f7a8b, started, oak, http://localhost:2380,\n2a2b3c4d5e6f7a8b, unstarted, , http://10.5.0.12:2380,", "10.5.0.12", "127.0.0.2"},

@@ -59,15 +59,50 @@ func (x *input) compareNodeLists() (line, string) {
 	return line{}, ""
 }
 
-// findLoopbackListener finds a port that refuses another address, and that ss or netstat shows only on loopback.
-func (x *input) findLoopbackListener() (line, string) {
-	for _, refused := range slices.Backward(x.facts.Refused) {
-		on := slices.DeleteFunc(slices.Clone(x.facts.Listeners), func(a logfacts.Address) bool { return a.Port != refused.Port })
-		if !refused.IsLoopback() && len(on) > 0 && !slices.ContainsFunc(on, func(a logfacts.Address) bool { return !a.IsLoopback() }) {
-			return x.lines[on[0].At], refused.Port
+// findOtherListener finds a client that dials a port on loopback while the server has it only on a real address, or the
+// other way round. Two real addresses may be those of two hosts.
+func (x *input) findOtherListener() (line, string) {
+	for _, dialled := range slices.Backward(x.facts.Dialled) {
+		on := slices.DeleteFunc(slices.Clone(x.facts.Listeners), func(a logfacts.Address) bool { return a.Port != dialled.Port })
+		mayAccept := func(a logfacts.Address) bool {
+			if dialled.IsLoopback() {
+				return !logfacts.IsRoutableIP(a.Host)
+			}
+			return !a.IsLoopback()
+		}
+		if len(on) > 0 && !slices.ContainsFunc(on, mayAccept) {
+			return x.lines[on[0].At], dialled.String() + " ≠ " + on[0].String()
 		}
 	}
 	return line{}, ""
+}
+
+// findUnlistedEndpoint finds a client that dials etcd at an IP address which no row of a member list has.
+func (x *input) findUnlistedEndpoint() (line, string) {
+	members := slices.Concat(x.facts.Lists...)
+	for _, dialled := range slices.Backward(x.facts.Dialled) {
+		mayBe := func(m logfacts.Member) bool {
+			return !logfacts.IsRoutableIP(m.Peer.Host) || strings.Contains(x.lines[m.At].Text, "//"+dialled.Host+":")
+		}
+		if len(members) > 0 && dialled.Port == "2379" && logfacts.IsRoutableIP(dialled.Host) && !slices.ContainsFunc(members, mayBe) {
+			return x.lines[dialled.At], dialled.String()
+		}
+	}
+	return line{}, ""
+}
+
+// maxKubeletLag is by how many minor versions a kubelet may be older than the API server.
+const maxKubeletLag = 3
+
+// findSkew finds a kubelet outside the version skew policy. Nodes that merely differ are those of any rolling upgrade.
+func (x *input) findSkew() (line, string) {
+	kubelet, both := x.facts.FindSkew(func(kubelet, server logfacts.Release) bool {
+		return server.Node == "" && kubelet.Minor > server.Minor || server.Minor-kubelet.Minor > maxKubeletLag
+	})
+	if both == "" {
+		return line{}, ""
+	}
+	return x.lines[kubelet.At], both
 }
 
 // findLocalPeer finds a listed peer URL on loopback, which is right only if all members share one host.

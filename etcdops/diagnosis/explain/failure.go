@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops/diagnosis/fixeffect"
 	"github.com/novatui/novatui/etcdops/logs/errorline"
 	"github.com/novatui/novatui/etcdops/logs/logplatform"
+	"github.com/novatui/novatui/etcdops/logs/logread"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 )
@@ -37,8 +38,12 @@ func (r reading) weigh() int {
 	switch {
 	case r.Kind.ID == errorline.UnitFailed:
 		return 2*int(errorline.Plain) + 1
+	case logread.IsCancellation(r.Clause): // The reason is in an earlier line.
+		return int(r.Level)
 	case r.Level == errorline.Exit:
 		weight += 10
+	case r.Kind.ID == errorline.Panic:
+		weight += 4
 	}
 	if r.isCause() {
 		return weight + 5
@@ -57,7 +62,7 @@ func (x *input) readFailures() []reading {
 	var list []reading
 	unit := ""
 	for _, l := range x.recent {
-		if f, ok := errorline.Read(l.Line, l.Text); ok && !l.isSurvived() && (l.Speaker != logsource.Etcd || !l.Parsed.Structured || !l.IsRemark()) {
+		if f, ok := errorline.Read(l.Line, l.Text); ok && !l.IsFallout && !l.isSurvived() && (l.Speaker != logsource.Etcd || !l.Parsed.Structured || !l.IsRemark()) {
 			unit = cmp.Or(f.Unit, unit)
 			list = append(list, reading{f, l.Speaker, l.quote()})
 		}
@@ -99,7 +104,8 @@ func (x *writer) addReading(a *Answer, isGeneral bool) {
 	switch {
 	case head.ID == "unknown" && (head.Symptom || head.Confidence == etcdops.Possible):
 		x.leadWith(a, best)
-	case (head.Symptom || head.Confidence == etcdops.Possible && !isGeneral) && best.Level == errorline.Exit && best.isCause():
+	case (head.Symptom || head.Confidence == etcdops.Possible && !isGeneral) && best.Level == errorline.Exit && best.isCause(),
+		head.Symptom && x.outweighs(best, a):
 		x.leadWith(a, best)
 	case head.Symptom:
 		x.addToSymptom(a, best)
@@ -163,7 +169,8 @@ func (x *writer) sharpen(a *Answer, list []reading) {
 	// etcd only warns of a certificate that it rejects.
 	namesFault := func(r reading) bool { return r.isCause() || r.Kind.Cause == c.ID }
 	at := slices.IndexFunc(list, func(r reading) bool {
-		return slices.ContainsFunc(c.Evidence, r.evidence.IsAt) && r.Kind.ID != errorline.UnitFailed && (r.Level >= errorline.Plain || namesFault(r))
+		return slices.ContainsFunc(c.Evidence, r.evidence.IsAt) && r.Kind.ID != errorline.UnitFailed &&
+			(r.Level >= errorline.Plain || r.Kind.ID == errorline.Panic || namesFault(r))
 	})
 	if at < 0 {
 		return

@@ -2,7 +2,6 @@ package explain
 
 import (
 	"slices"
-	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -30,34 +29,13 @@ func (x *ranker) guardRemedy(remedy logrules.Remedy, reason string) (logrules.Re
 func (x *writer) describeSituation(a Answer) fixeffect.Situation {
 	head, macros := a.Causes[0], x.platform.Macros()
 	keepsData := !x.isDataBad(head.ID) || a.Remedy == logrules.UnsafeToAct
-	_, freed := x.findFutileDefrag() // K3s and RKE2 defragment at each start.
 	return fixeffect.Situation{
 		NoQuorum: x.lacksQuorum(), BadData: x.mustStayDown(), Unexplained: head.Symptom, KeepsMember: keepsData, KeepsData: keepsData,
 		Needed:       head.ID == "quorum-lost" && !x.waitsInVain(),
 		UnitRunsEtcd: macros["unit"] != "kubelet", NoKubeconfig: macros["kubeconfig"] == "",
-		Restarted: x.followsStart(head) || head.ID == "nospace-alarm" && freed != "",
+		Restarted: x.hasSurvivedStart(head),
 		NoKubeadm: x.platform.IsForeign(), ForeignFiles: x.platform.IsForeign(),
 	}
-}
-
-// startedWithin is how soon after a start an error must come to show that the start has not ended it.
-const startedWithin = 10 * time.Minute
-
-// followsStart reports whether the last evidence of a cause comes right after a start of the program that logs it.
-func (x *input) followsStart(c etcdops.Cause) bool {
-	var start line
-	for _, l := range x.lines {
-		if l.IsStart() {
-			start = l
-		}
-		isLast := func(e etcdops.Evidence) bool { return e.File == l.File && max(e.Line, e.LastLine) == l.Number }
-		if start.of == l.of && (start.Subject == l.Subject || x.platform.IsRancher()) && slices.ContainsFunc(c.Evidence, isLast) {
-			if gap, ok := start.Until(l.Entry); ok && gap >= 0 && gap < startedWithin {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // substitutes say what to do instead of withheld advice.
@@ -81,7 +59,7 @@ func guardAdvice(causes []etcdops.Cause, now fixeffect.Situation) {
 		for _, m := range c.Do {
 			reasons = append(reasons, now.Check(fixeffect.OfTexts(m)))
 		}
-		if c.Do = now.Filter(c.Do); slices.Contains(reasons, fixeffect.HasFailed) {
+		if c.Do = now.Filter(c.Do); slices.Contains(reasons, fixeffect.HasFailed) && ofCommands != fixeffect.None {
 			c.Commands, c.CommandsOn = nil, msg.Msg{}
 		}
 		slices.Sort(reasons)

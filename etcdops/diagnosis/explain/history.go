@@ -99,7 +99,7 @@ func (x *writer) listPastOfEtcd() (faults []pastFault) {
 }
 
 func (x *writer) listPastOfOthers() (faults []pastFault) {
-	for _, f := range x.matchKubeRules((*logread.Entry).IsOver) {
+	for _, f := range x.matchKubeRules((*logread.Entry).IsOver).Best() {
 		e := f.Evidence[0]
 		if s := x.said[e.Last.Text]; e.First.Text == e.Last.Text && len(f.With) == 0 { // A recovery often refutes what several lines had suggested.
 			faults = append(faults, pastFault{x.describeFinding(f), s, []*logread.Entry{s.Entries[e.First.Line-1], s.Entries[e.Last.Line-1]}})
@@ -109,14 +109,14 @@ func (x *writer) listPastOfOthers() (faults []pastFault) {
 }
 
 // matchKubeRules applies the rules for the programs around etcd to the lines that counts accepts.
-func (x *input) matchKubeRules(counts func(*logread.Entry) bool) []logrules.Finding {
+func (x *input) matchKubeRules(counts func(*logread.Entry) bool) *logrules.Matcher {
 	m := logrules.For(logrules.Kubernetes).NewMatcher(logrules.KeepFirst, nil)
 	for i, s := range x.said {
 		if s.source == etcdops.FromLog || s.source == etcdops.FromEtcdctl {
 			s.ShowTo(m, i, func(e *logread.Entry) bool { return counts(e) && !(line{e, s}).isUserDenied() })
 		}
 	}
-	return m.Best()
+	return m
 }
 
 // listOccurrences groups the lines of a fault by their ends.

@@ -2,6 +2,7 @@ package explain
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -117,10 +118,12 @@ func (x *writer) platformText(id string, values map[string]string) msg.Msg {
 
 // describeFinding gives a finding its texts and commands.
 func (x *writer) describeFinding(f logrules.Finding) etcdops.Cause {
+	values := map[string]string{"detail": f.Detail}
+	maps.Copy(values, f.Values)
 	text := func(parts ...string) msg.Msg {
 		for _, part := range parts {
 			if id := "explain.kube." + strings.ReplaceAll(f.ID, "/", ".") + "." + part; msg.Known(id) {
-				return x.platformText(id, f.Values)
+				return x.platformText(id, values)
 			}
 		}
 		if f.Remedy == logrules.UnsafeToAct {

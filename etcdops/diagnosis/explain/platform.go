@@ -8,7 +8,6 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/diagnosis/fixeffect"
 	"github.com/novatui/novatui/etcdops/logs/logplatform"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
@@ -117,11 +116,28 @@ func (x *writer) addMemberChecks(c *etcdops.Cause, remedy logrules.Remedy) {
 	}
 }
 
-// addServingSecret names the one certificate of K3s and RKE2 that a start does not always renew.
-func (x *writer) addServingSecret(c *etcdops.Cause) {
-	if x.platform.IsRancher() && c.ID == "kube-cert-expired" && slices.ContainsFunc(c.Do, func(m msg.Msg) bool { return m.ID == substitutes[fixeffect.HasFailed] }) {
-		c.Do = append(c.Do, x.platformText("explain.do.serving-secret", nil))
+// editsConfig is the advice to change a flag or a file on the node.
+var editsConfig = []string{
+	"diagnosis.do.fix-config", "explain.do.own-tools", "explain.failure.flag.do", "explain.failure.syntax.do", "explain.failure.value.do",
+	"explain.kube.apiserver-down.config.do", "explain.kube.bad-config.fatal.do", "explain.kube.manifest-invalid.do",
+	"explain.kube.unknown-flag.do", "explain.kube.unknown-flag.fatal.do",
+}
+
+// redirectEdits names the source of a server's config on a platform that generates it, and so reverts an edit on the node.
+func (x *writer) redirectEdits(c *etcdops.Cause) {
+	id := "explain.config." + string(x.platform) + ".do"
+	isOfServer := func(e etcdops.Evidence) bool {
+		by := logsource.Speaker(e.Speaker)
+		return !isTool(by) && by != logsource.Kubelet && (by != logsource.Unknown || x.platform == logplatform.Talos)
 	}
+	if !msg.Known(id) || !slices.ContainsFunc(c.Evidence, isOfServer) {
+		return
+	}
+	steps := map[string]step{}
+	for _, edit := range editsConfig {
+		steps[edit] = step{texts: []string{id}}
+	}
+	x.replaceSteps(c, steps)
 }
 
 // addPortCheck shows who holds a port: until it is free, a restart fails the same way.

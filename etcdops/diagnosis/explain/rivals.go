@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/errorline"
+	"github.com/novatui/novatui/etcdops/logs/logread"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 	"github.com/novatui/novatui/internal/text/substring"
@@ -29,7 +30,7 @@ func (x *writer) weighRivals(a *Answer) {
 	if x.isLastWord(*head, errs) {
 		return
 	}
-	if at := slices.IndexFunc(errs, func(r reading) bool { return x.outweighs(r, *head) }); at >= 0 {
+	if at := slices.IndexFunc(errs, func(r reading) bool { return x.outweighs(r, a) }); at >= 0 {
 		x.leadWith(a, errs[at])
 		return
 	}
@@ -50,8 +51,10 @@ func (x *writer) weighRivals(a *Answer) {
 }
 
 // isOfTool reports whether the line ends one command of the operator, and no server.
-func (r reading) isOfTool() bool {
-	return r.by == logsource.Kubectl || r.by == logsource.Etcdctl || r.by == logsource.Kubeadm
+func (r reading) isOfTool() bool { return isTool(r.by) }
+
+func isTool(by logsource.Speaker) bool {
+	return by == logsource.Kubectl || by == logsource.Etcdctl || by == logsource.Kubeadm
 }
 
 // isLastWord reports whether a server has ended over a cause, which no other line can put in doubt.
@@ -70,14 +73,35 @@ func (x *ranker) accountsFor(c etcdops.Cause, id string) bool {
 	return c.ID == id || slices.Contains(x.rules.Causes[c.ID].Explains, id)
 }
 
-// outweighs reports whether a program has ended over a fault of its own after the warnings on which a cause rests.
-func (x *ranker) outweighs(r reading, c etcdops.Cause) bool {
-	if r.Level != errorline.Exit || !r.isCause() || x.accountsFor(c, r.Kind.Cause) || x.isProved(c) {
+// outweighs reports whether an error is graver than all that the first cause rests on. A server's exit outweighs the
+// warnings before it, and any error outweighs a guess from a mere state, such as a restart count.
+func (x *ranker) outweighs(r reading, a *Answer) bool {
+	head := a.Causes[0]
+	if x.isProved(head) || !x.isSeparate(r, a) {
 		return false
 	}
-	return !slices.ContainsFunc(c.Evidence, func(e etcdops.Evidence) bool {
-		return e.File != r.evidence.File || e.Line > r.evidence.Line || !errorline.IsRemark(e.Text)
+	isGuess := head.Symptom && head.Confidence == etcdops.Possible && r.Level > errorline.Warning
+	return !slices.ContainsFunc(head.Evidence, func(e etcdops.Evidence) bool {
+		level, isStated := errorline.FindLevel(e.Text)
+		if !isStated {
+			return !isGuess || logrules.Complaint.In(e.Text)
+		}
+		return r.Level != errorline.Exit || level > errorline.Warning || e.File != r.evidence.File || e.Line > r.evidence.Line
 	})
+}
+
+// isSeparate reports whether a server's error is neither a consequence nor a part of the answer. One of no known cause
+// may follow from any fault, except from those with which servers keep running.
+func (x *ranker) isSeparate(r reading, a *Answer) bool {
+	head := a.Causes[0]
+	switch {
+	case r.isOfTool(), r.Kind.Follows(), logread.IsCancellation(r.Clause):
+		return false
+	case r.isCause():
+		return !x.accountsFor(head, r.Kind.Cause)
+	}
+	isOpen := slices.ContainsFunc(a.Unexplained, r.evidence.IsAt) || r.Level < errorline.Exit && !isQuotedIn(r.evidence, a.Causes)
+	return isOpen && (head.Symptom || head.ID == "clock-skew" || slices.Contains(passing, head.ID))
 }
 
 // findRival returns another root, or else a fatal line that nothing explains.

@@ -54,7 +54,9 @@ func (x *writer) answer() Answer {
 	x.addLeftovers(&out)
 	now := x.describeSituation(out)
 	guardAdvice(out.Causes, now) // The next passes go by the commands that are left.
-	x.addServingSecret(&out.Causes[0])
+	x.replaceFailedStart(&out)
+	x.withholdFailedCommand(&out.Causes[0])
+	x.redirectEdits(&out.Causes[0])
 	x.addNextCommand(&out.Causes[0])
 	x.fitToUnits(&out.Causes[0])
 	x.addPlatformNotes(&out.Causes[0])
@@ -247,8 +249,6 @@ func (x *ranker) chooseVariant(c weighed) string {
 		return "timeout"
 	case c.id == "stopped-by-supervisor" && c.symptom && c.variant == "":
 		return "signal" // Unlike diagnose, explain does not see who sent it.
-	case c.id == "version-mismatch" && x.found("version-mismatch/v2-data"):
-		return "v2-data"
 	case c.id == "quorum-lost" && c.variant == "two" && (x.facts.HasAdded || x.tool.unstarted > 0):
 		return "added"
 	}

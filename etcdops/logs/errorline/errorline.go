@@ -31,6 +31,8 @@ const (
 	// UnitFailed is systemd's report of an exit, without the reason.
 	UnitFailed = "unit"
 	Refused    = "refused"
+	// Panic is a crash, also one that the program has recovered from.
+	Panic = "panic"
 	// Other is the kind of an error that has none of the others.
 	Other  = "other"
 	noTool = "no-tool"
@@ -61,6 +63,7 @@ const (
 
 var (
 	header      = lazyregexp.MustParse(`^.{0,60}?(?:[IWEF]\d{4} [\d:.]+ +\d+ \S+\] |\.go:\d+\] |\b[DINWEC] \| (?:[\w/]+: )?|\[talos\] (?:[\d/]+ [\d:]+ )?|(?:FATA|ERRO|WARN)\[[^\]]*\] |(?:ERROR|WARN) +==> )`)
+	stackTrace  = regexp.MustCompile(`(?:\\n)+goroutine \d+ \[.*`)
 	talosFields = regexp.MustCompile(` \{"component": .*`)
 	msgKey      = regexp.MustCompile(`(?:"msg": ?|\bmsg=)"((?:[^"\\]|\\.)*)`)
 	errKey      = regexp.MustCompile(`(?:"err(?:or)?": ?|\berr(?:or)?=)"((?:[^"\\]|\\.)*)`)
@@ -181,10 +184,11 @@ func findLevel(message string) Level {
 	return Plain
 }
 
-// IsRemark reports whether a line, with or without its prefix, only informs or warns.
-func IsRemark(text string) bool {
+// FindLevel returns the level of a line, with or without its prefix, and whether the line states one.
+func FindLevel(text string) (level Level, isStated bool) {
 	_, _, message := etcdlog.SplitPrefix(text)
-	return findLevel(message) <= Warning
+	level = findLevel(message)
+	return level, level != Plain
 }
 
 func findProgram(l logsource.Line, text, tag string) string {
@@ -210,6 +214,7 @@ func findProgram(l logsource.Line, text, tag string) string {
 // cutError returns the message and the error of a line, without its header and other fields.
 func cutError(message string) string {
 	var parts []string
+	message = stackTrace.ReplaceAllString(message, "")
 	for _, key := range []*regexp.Regexp{msgKey, errKey} {
 		if m := key.FindStringSubmatch(message); m != nil && m[1] != "" {
 			parts = append(parts, m[1])

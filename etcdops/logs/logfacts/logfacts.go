@@ -38,9 +38,12 @@ type Facts struct {
 
 	// PeerURLs are all addresses with etcd's peer port, and Consulted those that were asked for the member list in vain.
 	PeerURLs, Consulted []Address
-	// Listeners are from ss and netstat, and Refused from the errors of connections.
-	Listeners, Refused []Address
+	// Listeners are from ss, netstat and etcd's listen-client-urls, and Dialled from the errors of connections.
+	Listeners, Dialled []Address
 	Certificates       []Certificate
+
+	// Releases are the versions of Kubernetes.
+	Releases []Release
 
 	// Statuses are the tables of endpoint status.
 	Statuses [][]Status
@@ -100,6 +103,7 @@ func (f *Facts) Read(parsed etcdlog.Line, message string, at int) {
 	f.readStatuses(l)
 	f.readHealth(l)
 	f.readObjects(l)
+	f.ReadRelease(l.message, at)
 }
 
 // add appends a value unless the list is full or has it.

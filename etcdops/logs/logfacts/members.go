@@ -26,7 +26,7 @@ var (
 	memberAdd  = lazyregexp.MustParse(`(?i)Member +[0-9a-f]+ added to cluster|Added member named`)
 	peerStruct = lazyregexp.MustParse(`(?:peerURLs=|PeerURLs:\[)(\S+)`)
 
-	dialFailure = lazyregexp.MustParse(`dial tcp ([\d.]+):(\d+): \w+: connection refused`)
+	dialFailure = lazyregexp.MustParse(`(?:dial tcp|connection to the server) (\[::1\]|[\d.]+):(\d+)(?:: \w+: (?:connection refused|no route)|: i/o timeout| was refused)`)
 	listenRow   = lazyregexp.MustParse(`(\S+):(\d+) `)
 	dialledName = lazyregexp.MustParse(`certificate is valid for (.*?), not ([\w.:-]{0,252}\w)|validate certificate for ([\w.:-]{1,253}) because`)
 	// connectingIP matches the check of a client's certificate against the address that it comes from.
@@ -154,8 +154,13 @@ func (f *Facts) readAddresses(l line) {
 	if a := l.findAddress(l.Field("address") + " " + l.Msg); a.Host != "" && strings.Contains(l.lower, "get cluster response") {
 		f.Consulted = keep(f.Consulted, a)
 	}
-	if m := match(l.message, "refused", dialFailure()); m != nil {
-		f.Refused = keep(f.Refused, Address{m[1], m[2], l.at})
+	for _, hint := range []string{"dial tcp", "was refused"} {
+		if m := match(l.message, hint, dialFailure()); m != nil {
+			f.Dialled = keep(f.Dialled, Address{m[1], m[2], l.at})
+		}
+	}
+	for _, m := range matchAll(l.Field("listen-client-urls"), ":", url()) {
+		f.Listeners = keep(f.Listeners, Address{m[1], m[2], l.at})
 	}
 	if m := match(l.message, "LISTEN ", listenRow()); m != nil {
 		f.Listeners = keep(f.Listeners, Address{m[1], m[2], l.at})

@@ -50,14 +50,14 @@ var platformMarks = []struct {
 	{RKE2, []string{"rke2[", "/rke2/", "+rke2r", "rke2-server", "rke2 server", "v1-rke2", "rke2 etcd-snapshot"}},
 	{K3s, []string{"k3s[", "/rancher/k3s/", "+k3s", "k3s.service", "k3s server", "v1-k3s", "k3s kubectl", "-u k3s", "k3s/etcd/", "k3s-io/", "-k3s1/"}},
 	{Bitnami, []string{"/bitnami/etcd", "Bitnami etcd", "ERROR ==> ", "==> Detected data", "==> Cluster not", "==> Bash debug", "INFO  ==> ", "WARN  ==> ", "etcd-headless.", "etcd-headless:23"}},
-	{OpenShift, []string{"openshift", "static-pod-resources", "kubenswrapper", "$ oc ", "# oc ", "StaticPodsDegraded", "EtcdMembers", ".okd"}},
-	{Talos, []string{"[talos]", "talosctl", "talos.dev", "siderolabs/", "talos-systems/", "Talos (v", "/system/secrets/", "Waiting for etcd spec", "service[etcd]",
+	{OpenShift, []string{"openshift", "static-pod-resources", "static-pod-certs", "kubenswrapper", "$ oc ", "# oc ", "StaticPodsDegraded", "EtcdMembers", ".okd"}},
+	{Talos, []string{"[talos]", "talosctl", "talos.dev", "siderolabs/", "talos-systems/", "Talos (v", "/system/secrets/", "/system/config/kubernetes/", "Waiting for etcd spec", "service[etcd]",
 		"LAST HEALTH MESSAGE", "Running pre state", "Failed to run pre stage", "etcd is waiting to join", "error executing bootstrap"}},
 	{K0s, []string{"k0s"}},
 	{RKE, []string{"Etcd Plane", "rke up", "rke etcd ", "etcd restore container", "] host [", "] Host [", "] on host [", "container on host [", "etcd plane host", "tunneling for host [", "/etc/kubernetes/ssl/kube-", "/var/lib/rancher/etcd", "rancher/coreos-etcd", "rancher/mirrored-coreos-etcd"}},
 	{Kops, []string{" kops ", "kops validate", "kops rolling-update", "kops update", "kops-controller", "kops-configuration", "/kops", "kops.k8s.io", "kOps", "etcd-manager", "protokube", "nodeup", "/mnt/master-vol", "etcd-a.internal.", "etcd-events-a"}},
 	{MicroK8s, []string{"microk8s"}},
-	{Kubeadm, []string{"kubeadm", "/etc/kubernetes/pki/", "/etc/kubernetes/manifests", "/etc/kubernetes/admin.conf", "kube-system/etcd-", "kubernetes-admin"}},
+	{Kubeadm, []string{"kubeadm", "/etc/kubernetes/pki/", "/etc/kubernetes/manifests", "/etc/kubernetes/admin.conf", "/etc/kubernetes/bootstrap-kubelet.conf", "kube-system/etcd-", "kubernetes-admin"}},
 }
 
 // Refine returns the platform after one more line has been read.

@@ -18,6 +18,7 @@ var comparisons = map[string]func(*runValues) string{
 	"certificate-lacks-address": (*runValues).listCertificateOwners,
 	"peer-url-differs":          (*runValues).findChangedPeerURL,
 	"one-of-two":                (*runValues).findMissingSecond,
+	"kubelet-newer":             (*runValues).findNewerKubelet,
 	"peer-on-loopback":          (*runValues).findLoopbackPeer,
 }
 
@@ -26,12 +27,16 @@ var valueLiterals = []string{
 	"etcd version:", "starting an etcd server", "starting etcd server", "starting server... [", "cluster version",
 	"added member", "removed member", "starting member ", "initial advertise peer urls", "listening for peers on", "get cluster response", "vote request to", "elected leader",
 	"certificate is valid for", "does not match any of dnsnames", "doesn't contain any ip sans",
+	" v1.", "server version: ",
 }
 
 // runValues are the values that the lines of one process name.
 type runValues struct{ logfacts.Facts }
 
-func (v *runValues) read(l *Line) { v.Read(l.Line, "", 0) }
+func (v *runValues) read(l *Line) {
+	v.Read(l.Line, "", 0)
+	v.ReadRelease(l.By.Message, 0)
+}
 
 // parseMinor returns the minor version of etcd 3.
 func parseMinor(version string) (minor int, ok bool) {
@@ -122,4 +127,11 @@ func (v *runValues) findLoopbackPeer() string {
 		return v.Consulted[at].String()
 	}
 	return ""
+}
+
+// findNewerKubelet returns a kubelet that may reach an older API server. A control-plane node's kubelet only suggests the
+// version of its API server, so a rule needs an error as well.
+func (v *runValues) findNewerKubelet() string {
+	_, both := v.FindSkew(func(kubelet, server logfacts.Release) bool { return kubelet.Minor > server.Minor })
+	return both
 }

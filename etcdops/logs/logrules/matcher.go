@@ -144,14 +144,26 @@ func (m *Matcher) hit(p int, l *Line) *Hit {
 	return h
 }
 
-// Findings returns the rules that hold, in their own order.
+// Findings returns the rules that hold, in their own order. One with a variant comes before those that know the same
+// line only by its cause, so that a specific fault gets its own texts and advice.
 func (m *Matcher) Findings(known Facts) (list []Finding) {
 	for n, rule := range m.set.List {
 		if f, ok := m.collect(n, known); ok && all(rule.When, known.holds) && !slices.ContainsFunc(rule.Not, known.holds) && m.judge(&f, known) {
-			list = append(list, f)
+			list = slices.Insert(list, f.findPlace(list), f)
 		}
 	}
 	return list
+}
+
+func (f Finding) findPlace(list []Finding) int {
+	isOwn := func(h *Hit) bool { return slices.ContainsFunc(f.Hits, func(o *Hit) bool { return o.First == h.First }) }
+	at := slices.IndexFunc(list, func(o Finding) bool {
+		return o.Cause == f.Cause && o.Variant == "" && slices.ContainsFunc(o.Hits, isOwn)
+	})
+	if at < 0 || f.Rule.Variant == "" || f.Symptom {
+		return len(list)
+	}
+	return at
 }
 
 // collect returns the lines of a rule, by its place in the list, if its patterns are all satisfied.
