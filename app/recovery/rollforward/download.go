@@ -75,12 +75,17 @@ func (s scratch) fetchSnapshot(ctx context.Context, f etcdops.Facts, snapshot no
 	return base, nil
 }
 
+var errNotDownloaded = errors.New("downloading the WAL")
+
 // fetchWAL returns the WAL of a node, from the segment on that a replay after an index needs; nil if it has none.
 func (s scratch) fetchWAL(ctx context.Context, n nodeops.NodeFacts, after uint64) (scanned *raftlog.WAL, err error) {
 	from := n.WAL.Actual()
 	names, err := s.listSegments(ctx, n.Node, from)
-	if err != nil || len(names) == 0 {
-		return scanned, err
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", errNotDownloaded, err)
+	}
+	if len(names) == 0 {
+		return scanned, nil
 	}
 	dir, err := os.MkdirTemp(s.dir, "wal-")
 	if err != nil {
@@ -89,7 +94,7 @@ func (s scratch) fetchWAL(ctx context.Context, n nodeops.NodeFacts, after uint64
 	for _, name := range raftlog.SelectSegments(names, after) {
 		read, sent := buildCommand(downloadTimeout, "print", path.Join(from, name)), filepath.Join(dir, "downloaded")
 		if err := s.downloadFile(ctx, n.Node, read, sent, maxSegmentBytes); err != nil {
-			return nil, err
+			return nil, fmt.Errorf("%w: %w", errNotDownloaded, err)
 		}
 		if err := decompress(sent, filepath.Join(dir, name)); err != nil {
 			return nil, fmt.Errorf("decompressing %s: %w", name, err)

@@ -206,13 +206,13 @@ func (f *Files) readListed(ctx context.Context, s nodeops.Snapshot) (etcddb.Copy
 	return f.readBase(ctx, s)
 }
 
-func (f *Files) readWALs(context.Context, uint64) (wals []*raftlog.WAL, notes []msg.Msg) {
+func (f *Files) readWALs(context.Context, uint64) (wals []*raftlog.WAL, notes []msg.Msg, err error) {
 	for _, in := range f.Inputs {
 		if in.Kind == InputMember && in.WAL == nil {
 			notes = append(notes, msg.M("replay.node.none", "node", in.Name))
 		}
 	}
-	return f.wals, notes
+	return f.wals, notes, nil
 }
 
 func (f *Files) readDatabases(context.Context) []database {

@@ -33,7 +33,7 @@ func RecoverMembers(ctx context.Context, r Request) (made Recovered, remove func
 func (n nodeSource) fetchMembers(ctx context.Context) *Files {
 	f := &Files{dir: n.work.dir, restores: n.facts.Copies.Restores}
 	dbs := n.readDatabases(ctx) // They come first, so that those of running members are not ahead of their WALs.
-	f.wals, _ = n.readWALs(ctx, 0)
+	f.wals, _, _ = n.readWALs(ctx, 0)
 	histories := lineage.Group(f.wals)
 	f.Histories, f.Current = histories.List(), histories.ChooseCurrent()
 	for _, node := range n.facts.Nodes {

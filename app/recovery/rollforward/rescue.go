@@ -52,7 +52,7 @@ func Rescue(ctx context.Context, r Request) (result Result, err error) {
 	// The databases come first, so that those of running members are not ahead of their WALs.
 	dbs := j.from.readDatabases(ctx)
 	readAt := time.Now().UTC().Truncate(time.Second)
-	wals, notes := j.from.readWALs(ctx, 0)
+	wals, notes, _ := j.from.readWALs(ctx, 0) // The notes name a failed download.
 	j.wals, j.current = wals, r.chooseHistory(wals)
 	j.notes = append(addDatabases(&j.files, dbs, j.current), notes...)
 	made, err := j.makeSnapshot(ctx)

@@ -6,6 +6,7 @@ package rollforward
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -76,7 +77,7 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 		}
 	}
 	readAt := time.Now().UTC().Truncate(time.Second)
-	wals, notes := from.readWALs(ctx, lineage.FindFirstNeeded(base))
+	wals, notes, missed := from.readWALs(ctx, lineage.FindFirstNeeded(base))
 	if r.copied == nil {
 		wals = append(wals, work.readWALBeside(ctx, r.Snapshot, lineage.FindFirstNeeded(base))...)
 	}
@@ -92,8 +93,8 @@ func Run(ctx context.Context, r Request) (result Result, err error) {
 	}
 	part := filepath.Join(work.dir, "replayed.db")
 	replayed, err := replay.Run(ctx, job, part)
-	if err != nil {
-		return result, err
+	if err != nil { // A refusal would say that there is nothing to replay, which is unknown while a WAL is missed.
+		return result, cmp.Or(missed, err)
 	}
 	if err := r.refuseSuperseded(replayed); err != nil {
 		return result, err
@@ -172,8 +173,8 @@ func (s scratch) checkEnd(ctx context.Context, r Request, job replay.Job, end *n
 	return doubts, err
 }
 
-// fetchWALs returns the WALs that could be read, and a note for each node that has none.
-func (s scratch) fetchWALs(ctx context.Context, nodes []nodeops.NodeFacts, after uint64) (wals []*raftlog.WAL, notes []msg.Msg) {
+// fetchWALs returns the WALs that could be read, a note for each node that has none, and the first failed download.
+func (s scratch) fetchWALs(ctx context.Context, nodes []nodeops.NodeFacts, after uint64) (wals []*raftlog.WAL, notes []msg.Msg, missed error) {
 	wals = make([]*raftlog.WAL, len(nodes))
 	for i, err := range remote.Each(nodes, func(i int, n nodeops.NodeFacts) (err error) {
 		from := after
@@ -185,6 +186,9 @@ func (s scratch) fetchWALs(ctx context.Context, nodes []nodeops.NodeFacts, after
 		}
 		return err
 	}) {
+		if missed == nil && errors.Is(err, errNotDownloaded) {
+			missed = fmt.Errorf("%s: %w", nodes[i].Node, err)
+		}
 		switch n := nodes[i]; {
 		case !n.Reachable:
 			notes = append(notes, msg.M("replay.node.unread", "node", n.Node, "why", n.WhyNot()))
@@ -194,5 +198,5 @@ func (s scratch) fetchWALs(ctx context.Context, nodes []nodeops.NodeFacts, after
 			notes = append(notes, msg.M("replay.node.none", "node", n.Node))
 		}
 	}
-	return slices.DeleteFunc(wals, func(w *raftlog.WAL) bool { return w == nil }), notes
+	return slices.DeleteFunc(wals, func(w *raftlog.WAL) bool { return w == nil }), notes, missed
 }

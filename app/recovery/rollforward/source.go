@@ -17,8 +17,9 @@ type source interface {
 	// readBase returns a snapshot or a database, and readListed a snapshot with a checksum, as a plain file on this machine.
 	readBase(ctx context.Context, s nodeops.Snapshot) (etcddb.Copy, error)
 	readListed(ctx context.Context, s nodeops.Snapshot) (etcddb.Copy, error)
-	// readWALs returns at least the entries after an index, and a note for each member without a WAL.
-	readWALs(ctx context.Context, after uint64) ([]*raftlog.WAL, []msg.Msg)
+	// readWALs returns at least the entries after an index, and a note for each member without a WAL. The error
+	// is about those that exist and could not be downloaded; the others are returned beside it.
+	readWALs(ctx context.Context, after uint64) ([]*raftlog.WAL, []msg.Msg, error)
 	readDatabases(ctx context.Context) []database
 	// readUncompared returns the databases of which only the pages can tell whether they contradict a new snapshot.
 	readUncompared(ctx context.Context, made *newest) []database
@@ -54,7 +55,7 @@ func (n nodeSource) readBase(ctx context.Context, s nodeops.Snapshot) (etcddb.Co
 	return n.work.fetchSnapshot(ctx, n.facts, s)
 }
 
-func (n nodeSource) readWALs(ctx context.Context, after uint64) ([]*raftlog.WAL, []msg.Msg) {
+func (n nodeSource) readWALs(ctx context.Context, after uint64) ([]*raftlog.WAL, []msg.Msg, error) {
 	return n.work.fetchWALs(ctx, n.facts.Nodes, after)
 }
 
