@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
@@ -314,10 +315,8 @@ func (c Console) Replay(ctx context.Context, frames []Frame, speed float64) erro
 	last := frames[0].at
 	for _, f := range frames {
 		if pause := min(f.at.Sub(last), longestPause); pause > 0 {
-			select {
-			case <-time.After(time.Duration(float64(pause) / speed)):
-			case <-ctx.Done():
-				return fmt.Errorf("replaying: %w", ctx.Err())
+			if err := ctxio.Sleep(ctx, time.Duration(float64(pause)/speed)); err != nil {
+				return fmt.Errorf("replaying: %w", err)
 			}
 		}
 		last = f.at

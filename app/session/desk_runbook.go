@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/monitor"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -49,7 +50,7 @@ func (d *Desk) WatchEtcd(ctx context.Context, record func(monitor.Probe)) {
 }
 
 func (d *Desk) stayConnected(ctx context.Context, node string) {
-	for ok := true; ok; ok = waitFor(ctx, watchReconnectEvery) {
+	for ok := true; ok; ok = ctxio.Sleep(ctx, watchReconnectEvery) == nil {
 		_, _ = looking{d.conns}.Conn(ctx, node) // The probe reports a node without a connection.
 	}
 }
@@ -69,7 +70,7 @@ func (d *Desk) probeRepeatedly(ctx context.Context, record func(monitor.Probe)) 
 
 // awaitChange returns when a poll differs from facts, or the next probe is due.
 func awaitChange(ctx context.Context, collector *collect.Collector, facts etcdops.Facts) {
-	for due := time.Now().Add(watchProbeEvery); waitFor(ctx, watchPollEvery) && time.Now().Before(due); {
+	for due := time.Now().Add(watchProbeEvery); ctxio.Sleep(ctx, watchPollEvery) == nil && time.Now().Before(due); {
 		polled, err := collector.Status(ctx, facts)
 		if err != nil || !slices.EqualFunc(facts.Nodes, polled.Nodes, isUnchanged) {
 			return
@@ -80,16 +81,6 @@ func awaitChange(ctx context.Context, collector *collect.Collector, facts etcdop
 func isUnchanged(a, b nodeops.NodeFacts) bool {
 	return a.Service.State == b.Service.State && a.Service.MainPID == b.Service.MainPID &&
 		a.Endpoint.ClusterID == b.Endpoint.ClusterID && a.Endpoint.Healthy == b.Endpoint.Healthy
-}
-
-// waitFor reports whether d has passed before ctx ended.
-func waitFor(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 // impatientConns gives up on a node that has no connection yet.

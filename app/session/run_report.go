@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/report"
@@ -127,10 +128,8 @@ func (r reporter) awaitControlPlane(ctx context.Context, plan engine.Plan, last 
 		if r.options.Waits != nil {
 			r.options.Waits(msg.M("rollback.wait.plane"))
 		}
-		select {
-		case <-ctx.Done():
+		if ctxio.Sleep(ctx, interval) != nil {
 			return last
-		case <-time.After(interval):
 		}
 		if next := r.lookAfterRun(ctx, plan, r.diagnose); next.Known {
 			last = next

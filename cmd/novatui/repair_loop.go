@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/novatui/novatui/app/session"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -142,10 +143,8 @@ func (o *repairLoop) awaitDecision(ctx context.Context, s *session.Session) (d d
 		if isFirst {
 			o.term.printWrapped("fix.loop.waiting")
 		}
-		select {
-		case <-ctx.Done():
+		if ctxio.Sleep(ctx, workflows.SettleInterval) != nil {
 			return d, next, decision, engine.ErrInterrupted
-		case <-time.After(workflows.SettleInterval):
 		}
 	}
 }

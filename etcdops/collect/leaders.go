@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/ctxio"
 )
 
 const (
@@ -23,10 +24,8 @@ func (p *clientPool) awaitTakeover(ctx context.Context, f *etcdops.Facts) {
 	}
 	serving := slices.IndexFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Reachable && n.Endpoint.Healthy })
 	for over := time.Now().Add(takeoverTime); serving >= 0 && time.Now().Before(over) && slices.ContainsFunc(f.ControlPlane.Nodes, lacksLeader); {
-		select {
-		case <-ctx.Done():
+		if ctxio.Sleep(ctx, takeoverPoll) != nil {
 			return
-		case <-time.After(takeoverPoll):
 		}
 		e, err := p.endpointOf(f.Nodes[serving])
 		if err != nil {

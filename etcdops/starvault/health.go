@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/remote"
 )
@@ -174,10 +175,8 @@ func (c *Cluster) Refresh(ctx context.Context, patience time.Duration) {
 	elected := began
 	c.readHealth(ctx)
 	for checks := 1; c.isUnsettled(checks, began, elected, patience); checks++ {
-		select {
-		case <-ctx.Done():
+		if ctxio.Sleep(ctx, pollInterval) != nil {
 			return
-		case <-time.After(pollInterval):
 		}
 		if c.lacksLeader() { // The others cannot hear of a leader before there is one.
 			elected = time.Now()

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -125,10 +126,8 @@ func (c *Client) awaitUnsealed(ctx context.Context, joining Seal) Seal {
 	ctx, cancel := context.WithTimeout(ctx, joinTime)
 	defer cancel()
 	for {
-		select {
-		case <-ctx.Done():
+		if ctxio.Sleep(ctx, pollInterval) != nil {
 			return joining
-		case <-time.After(pollInterval):
 		}
 		if seal, err := c.ReadSeal(ctx); err == nil && !seal.Sealed {
 			return seal

@@ -1,4 +1,4 @@
-// Package ctxio lets an interrupt end the reading of a large file, a pipe or a terminal.
+// Package ctxio lets an interrupt end a wait, or the reading of a large file, a pipe or a terminal.
 package ctxio
 
 import (

@@ -14,6 +14,7 @@ import (
 	xssh "golang.org/x/crypto/ssh"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -43,21 +44,9 @@ func (t *Transport) direct(ctx context.Context, n remote.Node, progress func(rem
 		if ctx.Err() != nil || !busy && !waited {
 			return nil, err
 		}
-		if busy && !sleep(ctx, time.Duration(try+1)*300*time.Millisecond) {
+		if busy && ctxio.Sleep(ctx, time.Duration(try+1)*300*time.Millisecond) != nil {
 			return nil, err
 		}
-	}
-}
-
-// sleep waits unless ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }
 

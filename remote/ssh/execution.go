@@ -12,6 +12,7 @@ import (
 	xssh "golang.org/x/crypto/ssh"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -142,7 +143,7 @@ func (x *execution) waitExit(ctx context.Context) error {
 			return nil // It came in the same breath.
 		}
 		// When the connection is lost, the channel ends a moment before.
-		if !sleep(x.c.ended, x.c.endTime()) {
+		if ctxio.Sleep(x.c.ended, x.c.endTime()) != nil {
 			return x.unknown(x.c.Err())
 		}
 		return x.unknown(errors.New("the node closed the session without an exit status"))

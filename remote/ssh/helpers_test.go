@@ -15,6 +15,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/test/testkit/remotetest"
 )
@@ -183,7 +184,7 @@ func (o *operator) Ask(ctx context.Context, q remote.Question) (string, error) {
 		o.open--
 		o.mu.Unlock()
 	}()
-	if !sleep(ctx, o.think) {
+	if ctxio.Sleep(ctx, o.think) != nil {
 		return "", ctx.Err()
 	}
 	if answer == "" {

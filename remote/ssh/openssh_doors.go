@@ -13,6 +13,7 @@ import (
 	xssh "golang.org/x/crypto/ssh"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -84,7 +85,7 @@ func (o *openSSH) open(ctx context.Context, v *visit, r route) (fresh bool, err 
 		if ctx.Err() != nil {
 			return false, err
 		}
-		if !run.worthAnother(err, try) || !sleep(ctx, time.Duration(try+1)*300*time.Millisecond) {
+		if !run.worthAnother(err, try) || ctxio.Sleep(ctx, time.Duration(try+1)*300*time.Millisecond) != nil {
 			d.failed, d.err = time.Now(), err
 			return false, err
 		}

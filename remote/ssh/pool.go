@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -186,7 +187,7 @@ func (p *Pool) try(ctx context.Context, n remote.Node, f *flight, loop bool) (co
 		if err == nil || !loop || !errors.Is(err, remote.ErrUnreachable) || ctx.Err() != nil {
 			return conn, err
 		}
-		if !sleep(ctx, pause) {
+		if ctxio.Sleep(ctx, pause) != nil {
 			return nil, err
 		}
 	}

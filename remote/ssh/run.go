@@ -9,6 +9,7 @@ import (
 	xssh "golang.org/x/crypto/ssh"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -124,7 +125,7 @@ func (c *Conn) openSession(ctx context.Context, timeout time.Duration, bulk bool
 			// holds its place until somebody does.
 			return nil, nil, nil, c.sessionError(caller, err)
 		}
-		if !sleep(ctx, wait) {
+		if ctxio.Sleep(ctx, wait) != nil {
 			release()
 			return nil, nil, nil, c.sessionError(caller, err)
 		}

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/internal/majority"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine/onnodes"
@@ -124,7 +125,7 @@ func (l NodeLease) Acquire(ctx context.Context, h Holder) (Held, error) {
 			return held, nil
 		}
 		err = errors.Join(err, held.giveBack())
-		if last || !held.undecided(err) || !waited(ctx, leaseApart/4+mathrand.N(leaseApart)) { //nolint:gosec // The jitter is no secret.
+		if last || !held.undecided(err) || ctxio.Sleep(ctx, leaseApart/4+mathrand.N(leaseApart)) != nil { //nolint:gosec // The jitter is no secret.
 			return nil, errors.Join(err, local.Release())
 		}
 	}
@@ -135,16 +136,6 @@ func (l NodeLease) Acquire(ctx context.Context, h Holder) (Held, error) {
 func (h *nodeHeld) undecided(err error) bool {
 	var locked *LockedError
 	return errors.As(err, &locked) && !locked.Stale && len(h.taken) > 0 && len(locked.Nodes) < h.lease.majority()
-}
-
-// waited waits, and reports whether there is time left.
-func waited(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }
 
 // prepare makes the record of a new lease.

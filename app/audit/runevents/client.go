@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/ctxio"
 )
 
 const (
@@ -47,21 +48,12 @@ func NewClient(ctx context.Context, t Target) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Client{base: base, credentials: credentials, pause: sleep, http: &http.Client{
+	return &Client{base: base, credentials: credentials, pause: ctxio.Sleep, http: &http.Client{
 		Timeout:   requestTimeout,
 		Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: config},
 		// A redirect would take credentials and events to an address that the operator did not name.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}, nil
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
-	}
 }
 
 // response is a complete HTTP response.

@@ -320,14 +320,6 @@ func TestHangingServerIsGivenUp(t *testing.T) {
 	}
 }
 
-func TestInterruptEndsAPause(t *testing.T) {
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	if err := sleep(ctx, time.Hour); !errors.Is(err, context.Canceled) {
-		t.Error(err)
-	}
-}
-
 func FuzzResponsesAreCountedOnce(f *testing.F) {
 	for _, seed := range []string{"", "null", `{"items":[null]}`, `{"error":"text"}`, `{"items":[{"create":{"_id":"0","status":409,"error":{"type":"x"}}}]}`} {
 		f.Add(200, []byte(seed))

@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -110,10 +111,8 @@ func (b *Backend) staysHealthy(ctx context.Context, a drills.Attempt) bool {
 		if err != nil || slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return !n.Endpoint.Healthy }) {
 			return false
 		}
-		select {
-		case <-ctx.Done():
+		if ctxio.Sleep(ctx, min(2*time.Second, time.Until(end))) != nil {
 			return true
-		case <-time.After(min(2*time.Second, time.Until(end))):
 		}
 	}
 	_, v, _, err := b.Collect(ctx)

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/app/practice/drilltask"
 	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/internal/ctxio"
 )
 
 // checkTimeout allows for several attempts: on a busy machine a healthy server may miss one.
@@ -34,10 +35,8 @@ func checkControlPlane(ctx context.Context, s drills.Scenario, labDir string) er
 		if err == nil {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if ctxio.Sleep(ctx, time.Second) != nil {
 			return err
-		case <-time.After(time.Second):
 		}
 	}
 }

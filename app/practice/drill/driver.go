@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/workflows/engine"
@@ -274,10 +275,8 @@ func (d Driver) RollBackAt(ctx context.Context, run string, end time.Time, rollB
 				return err
 			}
 		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("waiting for the end of the drill: %w", ctx.Err())
-		case <-time.After(interval):
+		if err := ctxio.Sleep(ctx, interval); err != nil {
+			return fmt.Errorf("waiting for the end of the drill: %w", err)
 		}
 	}
 	return nil

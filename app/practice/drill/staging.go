@@ -19,6 +19,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/kubeobject"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -168,10 +169,8 @@ func injectFaults(ctx context.Context, own *session.Session, s drills.Scenario, 
 		if v.State != etcdops.ClusterHealthy || v.Quorum.Healthy < v.Quorum.Voters {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("the fault did not take effect: %w", ctx.Err())
-		case <-time.After(time.Second):
+		if err := ctxio.Sleep(ctx, time.Second); err != nil {
+			return fmt.Errorf("the fault did not take effect: %w", err)
 		}
 	}
 }

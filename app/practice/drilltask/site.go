@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -134,10 +135,8 @@ func (u service) await(ctx context.Context, what string, check func() error) err
 			log, _ := u.site.run(ctx, u.findTool("journalctl"), "-u", u.name, "-n", "8", "-o", "cat") // The error stands without it.
 			return fmt.Errorf("%s on %s has stopped: %s", u.name, u.node.Name, quoteEnd(log))
 		}
-		select {
-		case <-ctx.Done():
+		if ctxio.Sleep(ctx, pollInterval) != nil {
 			return fmt.Errorf("waiting until %s: %w: %w", what, ctx.Err(), err)
-		case <-time.After(pollInterval):
 		}
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"os"
 	"strings"
 	"time"
+
+	"github.com/novatui/novatui/internal/ctxio"
 )
 
 // stop ends a container, and waits until it has ended. The kubelet starts it again as long
@@ -149,10 +151,8 @@ func (c *crictl) logs(ctx context.Context, id string) error {
 		if !c.force { // -f: follow
 			return nil
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(syncEvery):
+		if err := ctxio.Sleep(ctx, syncEvery); err != nil {
+			return err
 		}
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/novatui/novatui/internal/ctxio"
 )
 
 // kubelet stands for the kubelet of a node in what it does to static pods while there is no
@@ -59,10 +61,8 @@ func runKubelet(ctx context.Context, n *node, out io.Writer) int {
 			k.once("E", "file.go", `"Could not process manifest file" err=%q`, err.Error())
 		}
 		n.runtime.do(func() { k.sync(wanted) })
-		select {
-		case <-ctx.Done():
+		if ctxio.Sleep(ctx, syncEvery) != nil {
 			return 0
-		case <-time.After(syncEvery):
 		}
 	}
 }

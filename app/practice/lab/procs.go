@@ -11,20 +11,14 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/app/practice/lab/internal/proc"
+	"github.com/novatui/novatui/internal/ctxio"
 )
 
 // poll is how often a condition that nobody announces is looked at again.
 const poll = 10 * time.Millisecond
 
 // pause sleeps between two polls. It reports false if ctx ends first.
-func pause(ctx context.Context) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(poll):
-		return true
-	}
-}
+func pause(ctx context.Context) bool { return ctxio.Sleep(ctx, poll) == nil }
 
 // until looks at a condition until it holds or the time is over. The longer it
 // takes, the less often it looks: some conditions read every process's folder.
