@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/data/encryption"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // ListMissingKeys returns the keys of the sampled Secrets that are not among some names from an encryption configuration.
@@ -44,12 +45,7 @@ const (
 // LeaseHolder returns the node whose host holds a lease.
 func (f Facts) LeaseHolder(l controlplane.Lease) (nodeops.NodeFacts, bool) {
 	short := func(host string) string { name, _, _ := strings.Cut(strings.ToLower(host), "."); return name }
-	for _, n := range f.Nodes {
-		if l.Host != "" && short(n.Host.Hostname) == short(l.Host) {
-			return n, true
-		}
-	}
-	return nodeops.NodeFacts{}, false
+	return lists.Find(f.Nodes, func(n nodeops.NodeFacts) bool { return l.Host != "" && short(n.Host.Hostname) == short(l.Host) })
 }
 
 // LeaseAge returns how long before it was read a lease was renewed, by its holder's clock. For a holder that is not

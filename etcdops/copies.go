@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // CopiesFacts is what is known of all copies of the data: what members serve, and what lies on the
@@ -92,20 +93,12 @@ func MarkMember(n nodeops.NodeFacts) string {
 
 // Reference is the copy with which the others were compared; ok is false where there is none.
 func (c CopiesFacts) Reference() (Copy, bool) {
-	i := slices.IndexFunc(c.List, func(c Copy) bool { return c.Reference })
-	if i < 0 {
-		return Copy{}, false
-	}
-	return c.List[i], true
+	return lists.Find(c.List, func(c Copy) bool { return c.Reference })
 }
 
 // Of is the member's own copy on a node: what it serves, or what lies in its data directory.
 func (c CopiesFacts) Of(node string) (Copy, bool) {
-	i := slices.IndexFunc(c.List, func(c Copy) bool { return c.Node == node && c.IsMemberData() })
-	if i < 0 {
-		return Copy{}, false
-	}
-	return c.List[i], true
+	return lists.Find(c.List, func(c Copy) bool { return c.Node == node && c.IsMemberData() })
 }
 
 func PortsOf(urls []string) []string {

@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/starvault"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // Facts is everything that is known about a cluster at one moment. It is plain
@@ -70,12 +71,7 @@ type Millis int64
 
 // NodeByName finds a node's facts.
 func (f Facts) NodeByName(name string) (nodeops.NodeFacts, bool) {
-	for _, n := range f.Nodes {
-		if n.Node == name {
-			return n, true
-		}
-	}
-	return nodeops.NodeFacts{}, false
+	return lists.Find(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Node == name })
 }
 
 // OtherEtcd are the units of further etcd that the machines start, which this is not about.
@@ -83,9 +79,7 @@ func (f Facts) OtherEtcd() []string {
 	var units []string
 	for _, n := range f.Nodes {
 		for _, unit := range n.OtherEtcd {
-			if !slices.Contains(units, unit) {
-				units = append(units, unit)
-			}
+			units = lists.AppendNew(units, unit)
 		}
 	}
 	return units
@@ -115,12 +109,7 @@ func (f Facts) HeldByGone(n nodeops.NodeFacts) bool {
 
 // MemberOf finds the member that belongs to a node.
 func (f Facts) MemberOf(node string) (nodeops.Member, bool) {
-	for _, m := range f.Members {
-		if m.Node == node && node != "" {
-			return m, true
-		}
-	}
-	return nodeops.Member{}, false
+	return lists.Find(f.Members, func(m nodeops.Member) bool { return m.Node == node && node != "" })
 }
 
 // DefaultBump is how far revisions are moved forward at least by a restore, so that the

@@ -1,10 +1,9 @@
 package etcdops
 
 import (
-	"slices"
-
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // FailedSource is data that etcd found corrupt during a restore or a salvage.
@@ -23,11 +22,7 @@ type FailedSource struct {
 
 // FindFailure returns the failed restore whose source had the content of this file.
 func (c CopiesFacts) FindFailure(node, path string) (FailedSource, bool) {
-	i := slices.IndexFunc(c.Failed, func(s FailedSource) bool { return s.Node == node && s.Path == path })
-	if i < 0 {
-		return FailedSource{}, false
-	}
-	return c.Failed[i], true
+	return lists.Find(c.Failed, func(s FailedSource) bool { return s.Node == node && s.Path == path })
 }
 
 // FailedSalvage reports whether the data of a node's member is unchanged since it failed a salvage.

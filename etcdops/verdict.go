@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // ClusterState is the state of the whole (the JSON contract's "state").
@@ -116,12 +117,7 @@ func (v StarVaultVerdict) Warnings() []msg.Msg {
 
 // MemberOn finds the verdict on the member of a node.
 func (v Verdict) MemberOn(node string) (MemberVerdict, bool) {
-	for _, m := range v.Members {
-		if m.Node == node && node != "" {
-			return m, true
-		}
-	}
-	return MemberVerdict{}, false
+	return lists.Find(v.Members, func(m MemberVerdict) bool { return m.Node == node && node != "" })
 }
 
 // CausesOn lists the causes on a node, best first.

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/fixcause"
@@ -58,10 +59,7 @@ func Advise(f etcdops.Facts, v etcdops.Verdict, attempts []Attempt) (etcdops.Ver
 }
 
 func findAssessed(all []Assessed, p nodeops.Procedure) (Assessed, bool) {
-	if i := slices.IndexFunc(all, func(a Assessed) bool { return a.Procedure == p }); i >= 0 {
-		return all[i], true
-	}
-	return Assessed{}, false
+	return lists.Find(all, func(a Assessed) bool { return a.Procedure == p })
 }
 
 // lacksOnlyPassword reports whether etcd's password is all that blocks a procedure. The plan asks for it.

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
@@ -57,7 +58,7 @@ func (o Opened) FollowUp(f etcdops.Facts, v etcdops.Verdict) postrestore.FollowU
 	kubelets := postrestore.FindKubelets(f)
 	left.Offered = restored
 	left.Stale = slices.DeleteFunc(query.StaleNodes(f), func(name string) bool { return !postrestore.IsKubeNodeName(name) })
-	left.Workers = query.Without(query.HeartbeatNames(f.Kubernetes.Nodes), slices.Concat(query.KubeNames(f, kubelets), left.Stale))
+	left.Workers = lists.Without(query.HeartbeatNames(f.Kubernetes.Nodes), slices.Concat(query.KubeNames(f, kubelets), left.Stale))
 	if restored {
 		left.ControlPlanes, left.Kubelets = postrestore.FindOldControlPlanes(f), kubelets
 		return left

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -121,7 +122,7 @@ func assessProcedure(p procedure, f etcdops.Facts, v etcdops.Verdict) (Assessed,
 	if p.gone && !v.Quorum.Holds {
 		gone = draft.SilentNodes(f)
 	}
-	nodes := query.Without(p.offered(f, v), gone)
+	nodes := lists.Without(p.offered(f, v), gone)
 	request := planning.Request{Procedure: p.name, Nodes: nodes, Gone: gone}
 	switch {
 	case query.IsManual(f):

@@ -7,18 +7,18 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/internal/sideeffect"
 	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/fixcause"
 	"github.com/novatui/novatui/workflows/planning"
-	"github.com/novatui/novatui/workflows/query"
 )
 
 // fixCause performs the actions of the causes on some nodes: it corrects, copies or moves files of the control plane, copies
 // images, and starts or restarts what reads them. It never touches etcd's data.
 func fixCause(pl *draft.Planner, r planning.Request) (engine.Plan, error) {
-	if unfixable := query.Without(r.Nodes, fixcause.FilterFixable(pl.In.Verdict, r.Nodes)); len(unfixable) > 0 || len(r.Nodes) == 0 {
+	if unfixable := lists.Without(r.Nodes, fixcause.FilterFixable(pl.In.Verdict, r.Nodes)); len(unfixable) > 0 || len(r.Nodes) == 0 {
 		return engine.Plan{}, draft.BadRequest(msg.M("fix.request.nothing", "nodes", unfixable))
 	}
 	p := draft.New(pl, r, msg.M("fix-cause.title", "nodes", r.Nodes))

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/fixcause"
@@ -228,10 +229,7 @@ func joinable(f etcdops.Facts, v etcdops.Verdict) []string {
 // procedureOf finds a procedure; known is false for what novatui does not run.
 func procedureOf(name nodeops.Procedure) (p procedure, known bool) {
 	all := procedures()
-	if i := slices.IndexFunc(all, func(p procedure) bool { return p.name == name }); i >= 0 {
-		return all[i], true
-	}
-	return procedure{}, false
+	return lists.Find(all, func(p procedure) bool { return p.name == name })
 }
 
 // Plannable lists the procedures that can be asked for by name.

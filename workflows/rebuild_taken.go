@@ -13,11 +13,11 @@ import (
 	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
-	"github.com/novatui/novatui/workflows/query"
 	"github.com/novatui/novatui/workflows/restore"
 )
 
@@ -140,7 +140,7 @@ func (r *resurvey) listMissing(in *planning.Input) []string {
 	if r == nil {
 		return nil
 	}
-	return query.Without(in.Rebuild.Nodes(), fullbackup.Rebuild{Targets: r.targets}.Nodes())
+	return lists.Without(in.Rebuild.Nodes(), fullbackup.Rebuild{Targets: r.targets}.Nodes())
 }
 
 // rewindTarget takes from the facts of a rebuilt node what it did not have before the run, and has got with its files

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/workflows"
 )
@@ -196,9 +197,7 @@ func mergeRoots(roots []rootCause, pr *msg.Printer, isDealtWith func(node string
 			continue
 		}
 		m := &merged[at]
-		if !slices.Contains(m.nodes, c.Node) {
-			m.nodes = append(m.nodes, c.Node)
-		}
+		m.nodes = lists.AppendNew(m.nodes, c.Node)
 		if pr.S(m.Why) != pr.S(c.Why) { // It would be true of one node only.
 			m.Why = msg.Msg{}
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -76,12 +77,7 @@ func (a answer) isFrom(n nodeops.NodeFacts) bool {
 
 // findResponder returns a member's entry in its own list. A learner returns no list, nor does a member that denies access.
 func (a answer) findResponder() (nodeops.Member, bool) {
-	for _, m := range a.facts.OwnMembers {
-		if m.ID == a.facts.MemberID {
-			return m, true
-		}
-	}
-	return nodeops.Member{}, false
+	return lists.Find(a.facts.OwnMembers, func(m nodeops.Member) bool { return m.ID == a.facts.MemberID })
 }
 
 func hasPeerURL(n nodeops.NodeFacts, m nodeops.Member) bool {

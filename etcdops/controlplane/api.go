@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/novatui/novatui/internal/lists"
 )
 
 const (
@@ -61,7 +63,7 @@ func parseKubeconfigWith(content []byte, files map[string][]byte) identity {
 		return identity{}
 	}
 	named := func(list []entry, name string) entry {
-		e, _ := find(list, func(e entry) bool { return e.Name == name })
+		e, _ := lists.Find(list, func(e entry) bool { return e.Name == name })
 		return e
 	}
 	current := named(config.Contexts, config.Current).Context

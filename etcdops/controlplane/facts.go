@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // The components that run as static pods.
@@ -32,12 +34,12 @@ type Facts struct {
 
 // Node returns the facts of a node.
 func (f Facts) Node(name string) (Node, bool) {
-	return find(f.Nodes, func(n Node) bool { return n.Name == name })
+	return lists.Find(f.Nodes, func(n Node) bool { return n.Name == name })
 }
 
 // Lease returns the lease of that name.
 func (f Facts) Lease(name string) (Lease, bool) {
-	return find(f.Leases, func(l Lease) bool { return l.Name == name })
+	return lists.Find(f.Leases, func(l Lease) bool { return l.Name == name })
 }
 
 // Lease is a lease that a component of the control plane renews.
@@ -253,17 +255,17 @@ type LogLine struct {
 
 // Component returns the component of that name.
 func (n Node) Component(name string) (Component, bool) {
-	return find(n.Components, func(c Component) bool { return c.Name == name })
+	return lists.Find(n.Components, func(c Component) bool { return c.Name == name })
 }
 
 // Attempt returns the newest container of a component.
 func (n Node) Attempt(component string) (Attempt, bool) {
-	return find(n.Details.Attempts, func(a Attempt) bool { return a.Component == component })
+	return lists.Find(n.Details.Attempts, func(a Attempt) bool { return a.Component == component })
 }
 
 // Cert returns the certificate whose path ends in file.
 func (n Node) Cert(file string) (Cert, bool) {
-	return find(n.Certs, func(c Cert) bool { return strings.HasSuffix(c.Path, "/"+file) })
+	return lists.Find(n.Certs, func(c Cert) bool { return strings.HasSuffix(c.Path, "/"+file) })
 }
 
 // FindCertifiedName returns the Node that the kubelet's certificate is for, and whether the kubelet takes another name.
@@ -292,16 +294,8 @@ func (n Node) IsWorker() bool {
 
 // Manifest returns the manifest of a component: the one with the usual file name, or else any that defines its pod.
 func (n Node) Manifest(component string) (Manifest, bool) {
-	if m, ok := find(n.Manifests, func(m Manifest) bool { return m.NamedAfter(component) }); ok {
+	if m, ok := lists.Find(n.Manifests, func(m Manifest) bool { return m.NamedAfter(component) }); ok {
 		return m, true
 	}
-	return find(n.Manifests, func(m Manifest) bool { return path.Base(m.Pod) == component })
-}
-
-func find[T any](list []T, match func(T) bool) (T, bool) {
-	if i := slices.IndexFunc(list, match); i >= 0 {
-		return list[i], true
-	}
-	var zero T
-	return zero, false
+	return lists.Find(n.Manifests, func(m Manifest) bool { return path.Base(m.Pod) == component })
 }

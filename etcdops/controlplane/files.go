@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // FileState says whether a file is there.
@@ -64,7 +66,7 @@ type Kubeconfig struct {
 
 // File returns the file at a path of the node, if it was probed.
 func (n Node) File(path string) (File, bool) {
-	return find(n.Files, func(f File) bool { return f.Path == path })
+	return lists.Find(n.Files, func(f File) bool { return f.Path == path })
 }
 
 // KeyID identifies a key pair by its public half.

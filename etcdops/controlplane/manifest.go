@@ -11,6 +11,7 @@ import (
 	core "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
 
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/internal/text/textfile"
 )
 
@@ -119,7 +120,7 @@ func readMounts(c core.Container, volumes []core.Volume) []Mount {
 	var mounts []Mount
 	for _, in := range c.VolumeMounts[:min(len(c.VolumeMounts), maxFlags)] {
 		mount := Mount{Path: clip(path.Clean(in.MountPath))}
-		if v, _ := find(volumes, func(v core.Volume) bool { return v.Name == in.Name }); v.HostPath != nil && in.SubPathExpr == "" {
+		if v, _ := lists.Find(volumes, func(v core.Volume) bool { return v.Name == in.Name }); v.HostPath != nil && in.SubPathExpr == "" {
 			mount.HostPath = clip(path.Join(v.HostPath.Path, in.SubPath))
 		}
 		mounts = append(mounts, mount)
@@ -134,7 +135,7 @@ func readProbes(c core.Container) []HTTPProbe {
 			return
 		}
 		port := probe.HTTPGet.Port.IntValue()
-		if named, ok := find(c.Ports, func(p core.ContainerPort) bool { return p.Name != "" && p.Name == probe.HTTPGet.Port.StrVal }); ok {
+		if named, ok := lists.Find(c.Ports, func(p core.ContainerPort) bool { return p.Name != "" && p.Name == probe.HTTPGet.Port.StrVal }); ok {
 			port = int(named.ContainerPort)
 		}
 		if port > 0 {

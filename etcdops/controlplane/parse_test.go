@@ -11,6 +11,7 @@ import (
 	"unicode"
 	"unicode/utf16"
 
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/test/testkit/scripttest"
 )
@@ -28,7 +29,7 @@ func readSample(t testing.TB, name string) []byte {
 func readSampleManifest(t testing.TB) string {
 	t.Helper()
 	sections, _ := splitSections(readSample(t, "healthy.txt"))
-	s, _ := find(sections, func(s section) bool { return strings.HasSuffix(s.arg, "kube-apiserver.yaml") })
+	s, _ := lists.Find(sections, func(s section) bool { return strings.HasSuffix(s.arg, "kube-apiserver.yaml") })
 	content, _ := s.decodeFile()
 	return string(content)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
@@ -224,7 +225,7 @@ var plainPath = regexp.MustCompile(`^/[\w./-]+$`)
 func buildMountCommands(n nodeops.NodeFacts, dir string) []etcdops.FixCommand {
 	volume, manifests := n.Env.Volume, path.Dir(n.Env.Path)
 	if path.Base(manifests) != "manifests" || path.Ext(n.Env.Path) != ".yaml" ||
-		!all([]string{dir, n.Env.Path, volume.DataDir, volume.MountPath, volume.HostPath}, plainPath.MatchString) {
+		!lists.All([]string{dir, n.Env.Path, volume.DataDir, volume.MountPath, volume.HostPath}, plainPath.MatchString) {
 		return nil
 	}
 	stopped := manifests + "-stopped"
@@ -282,7 +283,7 @@ func WALBehindDatabase(f etcdops.Facts, node string) bool {
 	own, _ := f.Copies.Of(node)
 	n, _ := f.NodeByName(node)
 	return own.Kind == etcddb.Data && own.Condition == etcddb.Whole && n.Log.Known() &&
-		all(f.Nodes, func(o nodeops.NodeFacts) bool { return o.LacksLog() || o.Log.Known() && o.Log.Index < own.Applied })
+		lists.All(f.Nodes, func(o nodeops.NodeFacts) bool { return o.LacksLog() || o.Log.Known() && o.Log.Index < own.Applied })
 }
 
 // failsToPublish tells a running member that is stuck from one whose files changed while they were read. Only the

@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // The causes that only K3s, RKE2 and k0s have. assets/rules/causes.yaml names their sources.
@@ -246,9 +247,7 @@ func listCurrentLines(n nodeops.NodeFacts) []string {
 	var lines []string
 	var pids []int
 	for _, l := range slices.Backward(n.ServerLog) {
-		if !slices.Contains(pids, l.PID) {
-			pids = append(pids, l.PID)
-		}
+		pids = lists.AppendNew(pids, l.PID)
 		if len(pids) > 2 || n.ServerLog[len(n.ServerLog)-1].Time.Sub(l.Time) > pause {
 			break
 		}

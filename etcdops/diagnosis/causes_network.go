@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/etcdops/network/firewall"
 	"github.com/novatui/novatui/etcdops/network/netprobe"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 const causePartition = "network-partition"
@@ -86,9 +87,7 @@ func blameFirewall(causes *causeBuilder, network etcdops.NetworkFacts, node stri
 	var keep []msg.Msg
 	for _, b := range blocks {
 		rule := fmt.Sprintf("%s, table %s: %s", b.Tool, strings.TrimSpace(b.Family+" "+b.Table), b.Rule)
-		if !slices.Contains(rules, rule) {
-			rules = append(rules, rule)
-		}
+		rules = lists.AppendNew(rules, rule)
 		if how := explainKeeping(b.Tool); !slices.ContainsFunc(keep, func(m msg.Msg) bool { return m.ID == how.ID }) {
 			keep = append(keep, how)
 		}
@@ -166,7 +165,7 @@ func weighLoggedPartition(causes *causeBuilder, f etcdops.Facts, node string) {
 	switch {
 	case slices.ContainsFunc(links, func(l netprobe.Link) bool { return l.IsBlockedByRule() || findEndToBlame(f, l) != "" }):
 		causes.removeOn(node, causePartition)
-	case coversAll && all(links, func(l netprobe.Link) bool { return l.Result == netprobe.Open }):
+	case coversAll && lists.All(links, func(l netprobe.Link) bool { return l.Result == netprobe.Open }):
 		c := causes.find(node, causePartition)
 		c.Confidence, c.Why = etcdops.Possible, msg.M("network.why.open")
 		c.Evidence = append(listEvidence("network", node, formatLinks(f.Network.Links, node)), c.Evidence...)

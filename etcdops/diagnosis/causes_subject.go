@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // A log line is a report of one node at an earlier moment. This file finds the node that it is about, and compares it with
@@ -143,7 +144,7 @@ func weighDrift(view clusterView, e finding, l etcdlog.Line) (left finding, hold
 		e.node, e.evidence.Source = peers[0].facts.Node, "peers"
 	}
 	e.confidence = etcdops.Possible
-	return e, !all(peers, agrees)
+	return e, !lists.All(peers, agrees)
 }
 
 func (c *nodeCase) hasMeasuredClock() bool {
@@ -157,7 +158,7 @@ func isInDate(c nodeops.CertFacts, at time.Time) bool {
 // hasMeasuredCerts reports whether a member's peer certificate was read, and every other one that etcd uses.
 func hasMeasuredCerts(c *nodeCase) bool {
 	return slices.ContainsFunc(c.facts.Certs, func(cert nodeops.CertFacts) bool { return cert.Use == "peer" }) &&
-		all(c.facts.Certs, func(cert nodeops.CertFacts) bool {
+		lists.All(c.facts.Certs, func(cert nodeops.CertFacts) bool {
 			return !pki.OfMember(cert) || cert.Error == "" && !cert.NotAfter.IsZero()
 		})
 }

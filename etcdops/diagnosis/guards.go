@@ -7,6 +7,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // The functions here answer single questions by the rules of Diagnose, for guards that
@@ -74,7 +75,7 @@ func OwnDatabases(f etcdops.Facts, causes []etcdops.Cause) []OwnDatabase {
 			continue
 		}
 		spoken := false
-		if all(causes, func(c etcdops.Cause) bool {
+		if lists.All(causes, func(c etcdops.Cause) bool {
 			own := c.ID == "snap-missing" || c.ID == "wal-corrupt" || c.ID == "wal-behind-db"
 			spoken = spoken || c.Node == n.Node && own
 			return c.Node != n.Node || !c.Data || own

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // memberAssessor weighs one member at a time with the causes that were found.
@@ -295,7 +296,7 @@ func (a memberAssessor) soundness(s *seat, c *nodeCase) (sound, isKnown bool) {
 		ok = (!s.listed || !s.Member.Unstarted()) && endedSound(a.causes, c)
 	case fixable:
 		ok = !a.causes.provesBadData(c.facts.Node, a.data.hashes) && c.isDataIntact() &&
-			all(a.causes.listOutside(c.facts.Node), func(o etcdops.Cause) bool { return kindOf(o.ID).SparesData })
+			lists.All(a.causes.listOutside(c.facts.Node), func(o etcdops.Cause) bool { return kindOf(o.ID).SparesData })
 	default:
 	}
 	return ok, ok

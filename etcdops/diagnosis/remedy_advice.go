@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis/fixeffect"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // remedy is a recommendation with what it implies for the members that it does not name.
@@ -85,7 +86,7 @@ func (causes causeList) sumEffects(node string) (e fixeffect.Effect) {
 func forgetAsides(f etcdops.Facts, causes causeList) causeList {
 	return slices.DeleteFunc(causes, func(c etcdops.Cause) bool {
 		n, ok := f.NodeByName(c.Node)
-		return ok && c.Data && asideByRun(f, n) != "" && all(c.Evidence, func(e etcdops.Evidence) bool { return e.Source == etcdops.FromLog })
+		return ok && c.Data && asideByRun(f, n) != "" && lists.All(c.Evidence, func(e etcdops.Evidence) bool { return e.Source == etcdops.FromLog })
 	})
 }
 

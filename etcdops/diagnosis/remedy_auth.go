@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -43,7 +44,7 @@ func adviseAuth(f etcdops.Facts, causes causeList, r etcdops.Recommendation) (et
 			c.Do = append(c.Do, msg.M("diagnosis.do.auth-check-api"))
 		}
 	}
-	onlyStatusDenied := r.Why.ID == "diagnosis.rec.access-first" && all(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Reachable })
+	onlyStatusDenied := r.Why.ID == "diagnosis.rec.access-first" && lists.All(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Reachable })
 	if isAllWell(r) || onlyStatusDenied {
 		r = etcdops.Recommendation{Procedure: nodeops.ProcedureFixCause, Nodes: []string{node}, Why: why}
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/internal/majority"
 )
 
@@ -13,7 +14,7 @@ import (
 // for a while, so all must serve, and it needs room on their disks. Data that differ are
 // settled first.
 func (ch repairChooser) canMakeRoom() bool {
-	return len(ch.seats.with(serving)) == len(ch.seats) && !ch.causes.contains("data-inconsistent") && all(ch.nodes, func(c *nodeCase) bool {
+	return len(ch.seats.with(serving)) == len(ch.seats) && !ch.causes.contains("data-inconsistent") && lists.All(ch.nodes, func(c *nodeCase) bool {
 		return c.facts.Reachable && !ch.causes.listOutside(c.facts.Node).contains("disk-full")
 	})
 }
@@ -29,7 +30,7 @@ func survivesRemoval(quorum etcdops.Quorum) bool {
 // consequence of the cause (what a full disk tore is not known before there is room).
 func listCurable(causes causeList, seats seatList) []string {
 	return seats.voters().with(fixable).filter(func(s *seat) bool {
-		return all(causes.listCredible(s.Node), func(c etcdops.Cause) bool {
+		return lists.All(causes.listCredible(s.Node), func(c etcdops.Cause) bool {
 			return !c.Data || slices.ContainsFunc(causes.listOutside(s.Node), func(o etcdops.Cause) bool { return slices.Contains(kindOf(o.ID).Explains, c.ID) })
 		})
 	}).listNodes()
@@ -39,7 +40,7 @@ func listCurable(causes causeList, seats seatList) []string {
 func (ch repairChooser) listMoved() []string {
 	return slices.DeleteFunc(ch.seats.listWith(fixable), func(node string) bool {
 		m, moved := ch.nodes.find(node).facts.Moved()
-		return !moved || m.New == "" || !all(ch.causes.listKeepingDown(node), func(c etcdops.Cause) bool {
+		return !moved || m.New == "" || !lists.All(ch.causes.listKeepingDown(node), func(c etcdops.Cause) bool {
 			return c.ID == addressAbsent || slices.Contains(borne, c.ID)
 		})
 	})

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -207,7 +208,7 @@ func (ch repairChooser) describeFailing(nodes []string) etcdops.Recommendation {
 
 // fixThenRestart recommends to fix a cause outside the data, and to restart only if that is allowed on all the nodes.
 func (ch repairChooser) fixThenRestart(nodes []string, why string) etcdops.Recommendation {
-	if !all(nodes, func(node string) bool { return mayRestart(ch.facts, ch.quorum, ch.seats.find(node)) }) {
+	if !lists.All(nodes, func(node string) bool { return mayRestart(ch.facts, ch.quorum, ch.seats.find(node)) }) {
 		why = "fix-only"
 	}
 	return act(nodeops.ProcedureFixCause, nodes, why, "cause", ch.causes.nameOutside(nodes[0]))
@@ -217,7 +218,7 @@ func (ch repairChooser) fixThenRestart(nodes []string, why string) etcdops.Recom
 // is the number of our voters that run or can be started.
 func (ch repairChooser) awaitElsewhere(available int) etcdops.Recommendation {
 	away, sources := ch.seats.voters().with(elsewhere), listSoundest(ch.facts, ch.seats)
-	if len(sources) == 0 || available+len(away) < ch.quorum.Needed || !all(away, func(s *seat) bool { return isUnstartedElsewhere(s.Member) }) {
+	if len(sources) == 0 || available+len(away) < ch.quorum.Needed || !lists.All(away, func(s *seat) bool { return isUnstartedElsewhere(s.Member) }) {
 		return unsafeTo("elsewhere-no-quorum")
 	}
 	return act(nodeops.ProcedureFixCause, nil, "start-unstarted", "source", remote.Quote(sources[0]))
@@ -262,7 +263,7 @@ func (ch repairChooser) upButNoLeader() etcdops.Recommendation {
 // restartForQuorum recommends the restart that brings quorum back, and says whether the databases were verified.
 func (ch repairChooser) restartForQuorum() etcdops.Recommendation {
 	nodes := ch.seats.listWith(restartable)
-	return act(nodeops.ProcedureRestart, nodes, "restart-quorum", "needed", ch.quorum.Needed, "several", len(nodes) > 1, "verified", all(nodes, ch.isVerified))
+	return act(nodeops.ProcedureRestart, nodes, "restart-quorum", "needed", ch.quorum.Needed, "several", len(nodes) > 1, "verified", lists.All(nodes, ch.isVerified))
 }
 
 // isVerified reports whether the database of a node's member was read and is intact.

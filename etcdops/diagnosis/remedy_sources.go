@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
@@ -241,10 +242,7 @@ func explainSource(f etcdops.Facts, r etcdops.Recommendation) etcdops.Recommenda
 func findAbandonedSource(f etcdops.Facts, chosen string) (nodeops.Snapshot, bool) {
 	list := f.Snapshots()
 	at := slices.IndexFunc(list, func(s nodeops.Snapshot) bool { return nodepath.Join(s.Node, s.Path) == chosen })
-	for _, s := range list[at+1:] {
-		if at >= 0 && s.Descent == etcddb.OfOther && s.Trusted() && cmp.Or(s.Time().Compare(list[at].Time()), cmp.Compare(s.Revision, list[at].Revision)) > 0 {
-			return s, true
-		}
-	}
-	return nodeops.Snapshot{}, false
+	return lists.Find(list[at+1:], func(s nodeops.Snapshot) bool {
+		return at >= 0 && s.Descent == etcddb.OfOther && s.Trusted() && cmp.Or(s.Time().Compare(list[at].Time()), cmp.Compare(s.Revision, list[at].Revision)) > 0
+	})
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 const causeQuorumLost = "quorum-lost"
@@ -88,7 +89,7 @@ func (l causeLinker) explainsOnNode(root, c etcdops.Cause) bool {
 
 // isMeasured reports whether more than log lines speak for a cause.
 func isMeasured(c etcdops.Cause) bool {
-	return !all(c.Evidence, isLogLine)
+	return !lists.All(c.Evidence, isLogLine)
 }
 
 // quotesFatalLine reports whether a cause stands for a fatal line that no rule knows. Nothing shows what that follows from.
@@ -113,7 +114,7 @@ func (l causeLinker) explainsOnPeer(root, c etcdops.Cause) bool {
 	for _, e := range c.Evidence {
 		peers = append(peers, peerOf(l.view.facts, etcdlog.Parse(nodeops.LogLine{Text: e.Text}), c.Node))
 	}
-	return slices.Contains(peers, root.Node) && all(peers, l.isDown)
+	return slices.Contains(peers, root.Node) && lists.All(peers, l.isDown)
 }
 
 // isDown reports whether the member of a node was looked at, and neither takes part in the cluster nor waits for it.

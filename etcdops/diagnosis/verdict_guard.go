@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/diagnosis/fixeffect"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // guardAdvice takes out of the causes what the guards of a plan would refuse. It runs last, so that it sees etcd's
@@ -51,7 +52,7 @@ func dropSurvivorWarning(f etcdops.Facts, v *etcdops.Verdict) {
 		// A process that does not respond to novatui may still serve others, unless it is still starting.
 		return n.Reachable && !n.Endpoint.Answers && (len(n.Running) == 0 || m.State == nodeops.StateStarting)
 	}
-	if !all(v.Members, isDown) {
+	if !lists.All(v.Members, isDown) {
 		return
 	}
 	for i, c := range v.Causes {

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // writeHeadline returns the one sentence for the top of the screen: what is down, what
@@ -17,7 +18,7 @@ func writeHeadline(view clusterView, seats seatList, state etcdops.ClusterState)
 	q := view.quorum
 	args := []any{"healthy", q.Healthy, "needed", q.Needed, "voters", q.Voters}
 	if !view.nodes.isAnyReachable() {
-		if !all(view.nodes, func(c *nodeCase) bool { return c.facts.Silent() }) {
+		if !lists.All(view.nodes, func(c *nodeCase) bool { return c.facts.Silent() }) {
 			return msg.M("diagnosis.head.no-login", "n", len(view.nodes))
 		}
 		return msg.M("diagnosis.head.no-host", "n", len(view.nodes))

@@ -227,7 +227,3 @@ func hasTwoLeaders(f etcdops.Facts) bool {
 	}
 	return false
 }
-
-func all[T any](list []T, ok func(T) bool) bool {
-	return !slices.ContainsFunc(list, func(t T) bool { return !ok(t) })
-}

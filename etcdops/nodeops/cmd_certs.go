@@ -17,6 +17,7 @@ import (
 	"unicode"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/internal/pemcert"
 	"github.com/novatui/novatui/internal/text/lazyregexp"
 	"github.com/novatui/novatui/remote"
@@ -75,11 +76,7 @@ func (h Certs) Of(use string) (CertSpec, bool) {
 }
 
 func FindCert(h Host, use string) (CertFacts, bool) {
-	i := slices.IndexFunc(h.Facts.Certs, func(c CertFacts) bool { return c.Use == use })
-	if i < 0 {
-		return CertFacts{}, false
-	}
-	return h.Facts.Certs[i], true
+	return lists.Find(h.Facts.Certs, func(c CertFacts) bool { return c.Use == use })
 }
 
 // Renamed returns the spec for another node, or for a node with a new name or address. It replaces each key of words

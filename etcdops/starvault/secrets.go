@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/internal/text/textfile"
 )
 
@@ -63,9 +64,7 @@ func ParseShares(data []byte) ([]Secret, error) {
 		if !ok {
 			return nil, msg.Error{Msg: msg.M("starvault.shares.bad-line", "line", i+1)}
 		}
-		if !slices.Contains(shares, share) {
-			shares = append(shares, share)
-		}
+		shares = lists.AppendNew(shares, share)
 	}
 	if len(shares) == 0 {
 		return nil, msg.Error{Msg: msg.M("starvault.shares.none")}

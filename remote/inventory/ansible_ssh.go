@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -52,9 +53,7 @@ func (a *ansible) sshArgs(n *remote.Node, v vars, b *bastion) {
 
 // offer adds a key to those that are offered to a node.
 func (a *ansible) offer(n *remote.Node, key string) {
-	if !slices.Contains(n.IdentityFiles, key) {
-		n.IdentityFiles = append(n.IdentityFiles, key)
-	}
+	n.IdentityFiles = lists.AppendNew(n.IdentityFiles, key)
 }
 
 // jumpKey lets a jump host have its key. The keys of a node are offered on the whole way to it,

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/internal/text/pernode"
-	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows/engine"
@@ -22,7 +22,7 @@ func (v planView) renderDetail(w, h int, allNodes bool) []string {
 	stage, inner := v.Plan.Stages[v.selected], w-widget.PanelFrame
 	var nodes, lines []string
 	for _, step := range stage.Steps {
-		nodes = planterms.AppendNew(nodes, step.Node)
+		nodes = lists.AppendNew(nodes, step.Node)
 	}
 	shown, note := nodes, ""
 	if !allNodes && len(nodes) > 1 {
@@ -90,7 +90,7 @@ func (v planView) renderStepFacts(steps []engine.Step, w int, explain bool) []st
 		for _, c := range step.Checks {
 			// A check that is named like a command of its step would only repeat that line.
 			if !slices.ContainsFunc(step.Commands, func(run engine.NodeCommand) bool { return run.Command.Short() == c.Command.Short() }) {
-				checks = planterms.AppendNew(checks, text.Clean(c.Command.ShortIn(v.P.S)))
+				checks = lists.AppendNew(checks, text.Clean(c.Command.ShortIn(v.P.S)))
 			}
 		}
 		reasons, failures = append(reasons, step.Why), append(failures, step.IfItFails)

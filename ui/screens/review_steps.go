@@ -6,8 +6,8 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/internal/text"
-	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/internal/zone"
 	"github.com/novatui/novatui/ui/theme"
@@ -137,7 +137,7 @@ func nameColumns(nodes []string, w int) []string {
 	for i, name := range names {
 		rest, _, _ := strings.Cut(string([]rune(name)[common:]), ".")
 		if name := string(first[:min(1, common)]) + rest; rest != "" && text.Width(name) <= maxShortName && unicode.IsLetter([]rune(name)[0]) {
-			short = planterms.AppendNew(short, name)
+			short = lists.AppendNew(short, name)
 		}
 		numbers = append(numbers, fmt.Sprintf("#%d", i+1))
 	}

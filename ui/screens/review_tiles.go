@@ -8,6 +8,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/planterms"
 	"github.com/novatui/novatui/ui/internal/widget"
@@ -91,12 +92,12 @@ func (v planView) listStops() (nodes, servers []string, rolling bool) {
 		for _, step := range stage.Steps {
 			switch kind, node := planning.About(step.ID); kind {
 			case planning.StepStop, planning.StepRestart:
-				nodes, inStage = planterms.AppendNew(nodes, node), inStage+1
+				nodes, inStage = lists.AppendNew(nodes, node), inStage+1
 				rolling = rolling && kind == planning.StepRestart && inStage == 1
 			case planning.StepDefrag: // It blocks one member, and the next waits until that one serves again.
-				nodes = planterms.AppendNew(nodes, node)
+				nodes = lists.AppendNew(nodes, node)
 			case planning.StepReloadAPI: // Each has a stage of its own.
-				servers = planterms.AppendNew(servers, node)
+				servers = lists.AppendNew(servers, node)
 			default:
 			}
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
@@ -136,7 +137,7 @@ func New(pl *Planner, r planning.Request, title msg.Msg) *Plan {
 	f := pl.In.Facts
 	b := engine.NewPlan(string(r.Procedure), f.Config.Cluster, f.Config.Environment, r.Tag, time.Now().UTC())
 	b.Title(title)
-	b.Nodes(query.Without(query.NodeNames(f), pl.In.Gone())...)
+	b.Nodes(lists.Without(query.NodeNames(f), pl.In.Gone())...)
 	// Overrides are typed at apply too and change nothing about what is done,
 	// so that they are no part of what the hash covers.
 	input := r

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
@@ -50,9 +51,7 @@ func (el EndpointList) Edit(list []string) []string {
 	}
 	var once []string
 	for _, u := range now {
-		if !slices.Contains(once, u) {
-			once = append(once, u)
-		}
+		once = lists.AppendNew(once, u)
 	}
 	return once
 }
@@ -231,7 +230,7 @@ func (sb EndpointSteps) UpdateStoppedAPIs(off []string) []engine.Step {
 // UpdateRunningAPIs gives the API servers that the run has not taken off their new lists, when the
 // members are proved to be healthy.
 func UpdateRunningAPIs(pl *Planner, p *Plan, repaired []string, told ...string) {
-	if nodes := query.Without(EndpointList{pl.In}.APIsToUpdate(), told); len(nodes) > 0 {
+	if nodes := lists.Without(EndpointList{pl.In}.APIsToUpdate(), told); len(nodes) > 0 {
 		p.EstimatePlus(len(pl.In.Request.Nodes), time.Duration(len(nodes))*tellTime)
 		p.Stage("members", msg.M("servers.stage.members"), EndpointSteps{pl.Builder}.waitForMembers(repaired))
 		RestartAPIsInTurn(pl, p, nodes, EndpointSteps{pl.Builder}.setEndpoints)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -164,9 +165,7 @@ func (s *State) run(e Event) {
 	case StageStarted:
 		s.Stage = e.Stage
 	case StageDone:
-		if !slices.Contains(s.StagesDone, e.Stage) {
-			s.StagesDone = append(s.StagesDone, e.Stage)
-		}
+		s.StagesDone = lists.AppendNew(s.StagesDone, e.Stage)
 	case ValueSet:
 		if checkValue(e.Name, e.Value) == nil {
 			s.Values[e.Name] = e.Value

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/diagnosis/fixeffect"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
@@ -74,7 +75,7 @@ func ListRollbackGuards(in *planning.Input) []guard.Rule {
 	serving := guard.Rule{ID: "rollback-serving", Evaluate: func(f etcdops.Facts, now etcdops.Verdict) guard.Result {
 		for _, node := range u.Request.Nodes {
 			files := slices.DeleteFunc(listChanges(u.Verdict, node), func(c change) bool { return !c.ChangesFile() || !u.HasBegun(c.kind(), node) })
-			isBack := len(query.Without(listWorking(now, node), listWorking(u.Verdict, node))) > 0
+			isBack := len(lists.Without(listWorking(now, node), listWorking(u.Verdict, node))) > 0
 			if len(files) > 0 && isBack || slices.ContainsFunc(files, change.restartsEtcd) && query.Node(f, node).Endpoint.Answers {
 				return guard.BlockOverridable(msg.M("fix.guard.fault-returns", "node", node))
 			}

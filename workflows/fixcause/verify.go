@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/action"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/live"
@@ -101,7 +102,7 @@ func compareStates(in *planning.Input, f etcdops.Facts, now etcdops.Verdict, nod
 				o.left = msg.M("fix.left", "node", node, "cause", c.Title)
 			}
 		}
-		isAway := len(query.Without(listWorking(before, node), listWorking(now, node))) > 0
+		isAway := len(lists.Without(listWorking(before, node), listWorking(now, node))) > 0
 		o.isStarting = o.isStarting || isAway || mayRecover(now, is)
 	}
 	return o

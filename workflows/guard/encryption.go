@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/encryption"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/query"
 )
@@ -135,7 +136,7 @@ func describeDoubts(check encryption.Check, untried []nodeops.NodeFacts) []msg.M
 	var unchecked []encryption.KeyID
 	for _, r := range check.Nodes {
 		for _, p := range r.Problems {
-			unchecked = appendNew(unchecked, p.Key)
+			unchecked = lists.AppendNew(unchecked, p.Key)
 		}
 	}
 	for _, key := range unchecked[:min(len(unchecked), maxKeyLines)] {
@@ -165,7 +166,7 @@ func listFailures(check encryption.Check) []failure {
 		if i < 0 {
 			i, all = len(all), append(all, like)
 		}
-		all[i].nodes = appendNew(all[i].nodes, node)
+		all[i].nodes = lists.AppendNew(all[i].nodes, node)
 		return &all[i]
 	}
 	for _, r := range check.Nodes {
@@ -222,7 +223,7 @@ func adviseOnKeys(check encryption.Check) []msg.Msg {
 		if f.key == (encryption.KeyID{}) { // the file is unusable
 			needed = slices.Clone(check.Keys)
 		} else if f.key.Provider != encryption.Identity {
-			needed = appendNew(needed, f.key)
+			needed = lists.AppendNew(needed, f.key)
 		}
 	}
 	var lines []msg.Msg
@@ -242,13 +243,6 @@ func formatKeys(keys []encryption.KeyID) []string {
 		names[i] = key.String()
 	}
 	return names
-}
-
-func appendNew[T comparable](list []T, value T) []T {
-	if slices.Contains(list, value) {
-		return list
-	}
-	return append(list, value)
 }
 
 // joinLines returns one message with each of some on a line of its own.

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/workflows/query"
 )
 
@@ -206,7 +207,7 @@ func findDisagreeingNode(f etcdops.Facts, n, first nodeops.NodeFacts, own []stri
 		// A node that was away while members were added or removed has a part of the list, or
 		// more than it. So has one that once founded a cluster of its own: its data tell.
 		others := strings.Split(first.Env.InitialCluster(), ",")
-		more, less := subtract(own, others), subtract(others, own)
+		more, less := lists.Without(own, others), lists.Without(others, own)
 		if len(more) > 0 && len(less) > 0 || len(more)+len(less) > 0 && diagnosis.TwoClusters(n, first) {
 			return first.Node
 		}
@@ -222,11 +223,6 @@ func findDisagreeingNode(f etcdops.Facts, n, first nodeops.NodeFacts, own []stri
 		}
 	}
 	return ""
-}
-
-// subtract returns the entries of a that are not in b.
-func subtract(a, b []string) []string {
-	return slices.DeleteFunc(slices.Clone(a), func(s string) bool { return slices.Contains(b, s) })
 }
 
 // RequireNewAddress blocks unless each node has one new address. It must be clear which address stands for the old

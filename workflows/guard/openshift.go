@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/workflows/query"
 )
 
@@ -136,7 +137,7 @@ func RequireSameRelease(p nodeops.Pair) Rule {
 		seen := false
 		for _, n := range f.Nodes {
 			seen = seen || len(n.OpenShift.Images) > 0
-			if other := subtract(n.OpenShift.Images, p.Images); len(other) > 0 {
+			if other := lists.Without(n.OpenShift.Images, p.Images); len(other) > 0 {
 				return BlockOverridable(msg.M("guard.same-release.block", "node", n.Node)).WithFact("%s", other[0])
 			}
 		}

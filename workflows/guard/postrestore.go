@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/workflows/query"
 )
 
@@ -58,8 +59,5 @@ func RequireStaleNodes(planned etcdops.KubernetesFacts, names []string) Rule {
 }
 
 func findHeartbeat(k etcdops.KubernetesFacts, name string) (etcdops.Heartbeat, bool) {
-	if i := slices.IndexFunc(k.Nodes, func(h etcdops.Heartbeat) bool { return h.Name == name }); i >= 0 {
-		return k.Nodes[i], true
-	}
-	return etcdops.Heartbeat{}, false
+	return lists.Find(k.Nodes, func(h etcdops.Heartbeat) bool { return h.Name == name })
 }

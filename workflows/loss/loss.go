@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/etcdops/distro/runbook"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/draft"
@@ -192,7 +193,7 @@ func stateSalvageLoss(in *planning.Input) dataloss.Statement {
 	case isLive:
 		s.Summary = msg.M("salvage.lost.stopped", "member", in.Label(source.Node))
 	}
-	others := query.Without(listReplacedNodes(in), []string{source.Node})
+	others := lists.Without(listReplacedNodes(in), []string{source.Node})
 	if compared || query.IsManual(in.Facts) {
 		s.Details = slices.Concat(LostWith(in, OfNode(source.Node), others), describeLaterRenamed(in.Facts, own))
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
@@ -283,7 +284,7 @@ func SetsAside(p nodeops.Procedure) bool {
 func NewerThanSnapshot(in *planning.Input) guard.Rule {
 	return guard.Rule{ID: NewerDataID, Evaluate: func(f etcdops.Facts, v etcdops.Verdict) guard.Result {
 		if c, ok := in.ChosenCopy(f); ok && (c.Reference || c.To.Line != etcddb.Unknown) {
-			said := NewerDataExists(in, in.ChosenCopy, query.Without(query.NodeNames(f), in.Gone())).Evaluate(f, v)
+			said := NewerDataExists(in, in.ChosenCopy, lists.Without(query.NodeNames(f), in.Gone())).Evaluate(f, v)
 			unsure := said.Status == engine.Warn
 			if rest := newerByRevision(in, f, selectUncompared(in, f, v)); unsure && rest.Status != engine.Pass {
 				said = rest

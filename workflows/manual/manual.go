@@ -12,9 +12,9 @@ import (
 	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/planning"
-	"github.com/novatui/novatui/workflows/query"
 )
 
 // vendor builds the commands in which the families of distributions differ.
@@ -168,7 +168,7 @@ func (p Planner) chooseRestoreSeed() string {
 	source, _ := p.findSnapshot()
 	nodes := slices.DeleteFunc(p.ListServers(), func(node string) bool { return !p.in.Node(node).Reachable })
 	if slices.Contains(nodes, source.Node) {
-		nodes = append([]string{source.Node}, query.Without(nodes, []string{source.Node})...)
+		nodes = append([]string{source.Node}, lists.Without(nodes, []string{source.Node})...)
 	}
 	for _, n := range p.newServers(nodes) {
 		if fitsAddress(source, n) && distro.CheckToken(n.Distro.EffectiveTokenHash(), source.Distro.TokenHashes) != distro.TokenMismatch {
@@ -192,7 +192,7 @@ func (p Planner) findSnapshot() (nodeops.Snapshot, bool) {
 // listJoiners returns the servers that lose their data and join the seed.
 func (p Planner) listJoiners() []server {
 	if p.in.Replaces() {
-		return p.newServers(query.Without(p.ListServers(), []string{p.ChooseSeed()}))
+		return p.newServers(lists.Without(p.ListServers(), []string{p.ChooseSeed()}))
 	}
 	return p.newServers(p.in.Request.Nodes)
 }

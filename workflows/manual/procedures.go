@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/query"
 )
@@ -129,7 +130,7 @@ func (p Planner) writeReplacement() runbook.Runbook {
 
 func (p Planner) describeGoal(seed server) runbook.Goal {
 	goal := runbook.Goal{Nodes: p.ListServers(), Seed: seed.Node, Replaces: true, OldMembers: map[string]string{}}
-	for _, s := range p.newServers(query.Without(query.NodeNames(p.in.Facts), []string{seed.Node})) {
+	for _, s := range p.newServers(lists.Without(query.NodeNames(p.in.Facts), []string{seed.Node})) {
 		if id := cmp.Or(s.member.ID, s.Endpoint.MemberID); id != "" {
 			goal.OldMembers[s.Node] = id
 		}

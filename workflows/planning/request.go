@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/workflows/query"
 )
 
@@ -128,7 +129,7 @@ func RestoreHosts(f etcdops.Facts) []string {
 }
 
 // SeedNodes returns RestoreHosts without the machines that are gone.
-func SeedNodes(f etcdops.Facts, gone []string) []string { return query.Without(RestoreHosts(f), gone) }
+func SeedNodes(f etcdops.Facts, gone []string) []string { return lists.Without(RestoreHosts(f), gone) }
 
 // Undone is the run that a rollback takes back: what it was asked to do, the
 // facts that it began with (which is what the rollback leads back to), and

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -106,7 +107,7 @@ func (sb postRestoreSteps) verifyKubelets(ctx context.Context, x *engine.Exec, n
 	}
 	// If none is registered, the kubelets may have names that cannot be derived from their hosts'.
 	names := query.KubeNames(f, nodes)
-	if len(query.Without(names, query.HeartbeatNames(f.Kubernetes.Nodes))) == len(names) {
+	if len(lists.Without(names, query.HeartbeatNames(f.Kubernetes.Nodes))) == len(names) {
 		return unknown, nil
 	}
 	var since int64
@@ -120,7 +121,7 @@ func (sb postRestoreSteps) verifyKubelets(ctx context.Context, x *engine.Exec, n
 			return false, err
 		}
 		f.Kubernetes = now
-		missing = query.Without(query.KubeNames(f, nodes), query.Without(query.HeartbeatNames(now.Nodes), now.SilentSince(since)))
+		missing = lists.Without(query.KubeNames(f, nodes), lists.Without(query.HeartbeatNames(now.Nodes), now.SilentSince(since)))
 		return len(missing) == 0, nil
 	})
 	if stepkit.HasTimedOut(ctx, err) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // KubeName returns the name of a node's Node object. Without one it returns the name that its kubelet registers by default.
@@ -37,7 +38,7 @@ func StaleNodes(f etcdops.Facts) []string {
 	stale := slices.Concat(f.Kubernetes.SilentNodes(), f.Kubernetes.SilentSince(0))
 	for _, n := range f.Nodes {
 		if name, _ := KubeName(f, n); n.Reachable {
-			stale = Without(stale, []string{name})
+			stale = lists.Without(stale, []string{name})
 		}
 	}
 	slices.Sort(stale)

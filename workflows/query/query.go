@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // Node returns the facts of a node, or the zero value for an unknown one.
@@ -48,11 +49,7 @@ func FindMember(f etcdops.Facts, name string) (nodeops.Member, bool) {
 	if _, ok := f.NodeByName(name); ok {
 		return f.MemberOf(name)
 	}
-	i := slices.IndexFunc(f.Members, func(m nodeops.Member) bool { return m.Node == "" && (m.Name == name || m.ID == name) })
-	if i < 0 {
-		return nodeops.Member{}, false
-	}
-	return f.Members[i], true
+	return lists.Find(f.Members, func(m nodeops.Member) bool { return m.Node == "" && (m.Name == name || m.ID == name) })
 }
 
 // MemberNodes are the nodes on which the cluster has a member. A machine that was given up, or that has not joined
@@ -144,11 +141,7 @@ func ExplainToolError(err error) msg.Msg {
 
 // FindFile returns the listed data that is a file on a node.
 func FindFile(copies etcdops.CopiesFacts, node, path string) (etcdops.Copy, bool) {
-	i := slices.IndexFunc(copies.List, func(c etcdops.Copy) bool { return c.Path == path && c.Node == node })
-	if i < 0 {
-		return etcdops.Copy{}, false
-	}
-	return copies.List[i], true
+	return lists.Find(copies.List, func(c etcdops.Copy) bool { return c.Path == path && c.Node == node })
 }
 
 // NodeNames lists all nodes of the facts by name.
@@ -220,11 +213,6 @@ func MismatchedCerts(n nodeops.NodeFacts) []nodeops.CertFacts {
 		}) && (c.Use != "kube" || !diagnosis.CoversHost(c, m.Old))
 	})
 	return slices.CompactFunc(bad, func(a, b nodeops.CertFacts) bool { return a.Path == b.Path })
-}
-
-// Without returns names without some of them.
-func Without(names, some []string) []string {
-	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(some, name) })
 }
 
 // LastRevision returns the highest revision that a member reported.

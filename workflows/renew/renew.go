@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
 	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/draft"
@@ -65,7 +66,7 @@ func Plan(pl *draft.Planner, r planning.Request) (engine.Plan, error) {
 	certs.addRenewalStages(p, all, kube)
 	// A kubelet waits up to five minutes before it starts an API server again that has ended
 	// too often. One that is taken off and brought back is started at once.
-	api := query.Without(pl.In.APIsToStop(), kube.Due.NodeNames())
+	api := lists.Without(pl.In.APIsToStop(), kube.Due.NodeNames())
 	p.Stage("api", msg.M("renew.stage.api"), slices.Concat(pl.API.Stop(api), pl.API.Start(api))...)
 	for _, due := range kube.Due.Nodes {
 		steps := kube.Reload(due)

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
@@ -90,7 +91,7 @@ func (sb restoreSteps) runScript(script, node string, all []string) engine.Step 
 	c, err := h.Found(sb.In.Request.Tag, script)
 	s := sb.DoneWhenExists(stepkit.New("script", node, remote.Change, "script", script), h.FoundedMark(sb.In.Request.Tag), sb.On(node, c, err))
 	rules := []guard.Rule{sb.In.RequireIdentity([]string{node}), draft.StayedAway(sb.In)}
-	for _, other := range query.Without(all, []string{node}) {
+	for _, other := range lists.Without(all, []string{node}) {
 		rules = append(rules, guard.RequireStopped(other))
 	}
 	s.ID, s.NeedsCopy, s.Guards, s.Look = planning.StepID(planning.StepStart, node), true, sb.Guards(rules...), query.NodeNames(sb.In.Facts)
@@ -113,7 +114,7 @@ func handOver(pl *draft.Planner, op stepkit.Operator, p *draft.Plan, all []strin
 	}
 	if pl.In.UsesScript() || len(pl.In.Gone()) > 0 {
 		member.AddMembers(pl, op, p, all)
-		parts, held = query.Without(parts, []string{nodeops.PartEtcd}), all
+		parts, held = lists.Without(parts, []string{nodeops.PartEtcd}), all
 	} else {
 		p.Stage("guard-on", msg.M("step.guard-on.title"), op.EnableQuorumGuard()) // it may have been off when the data were saved
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
@@ -36,7 +37,7 @@ func RebuildCluster(pl *draft.Planner, r planning.Request) (engine.Plan, error) 
 	all, source := in.Targets(), in.Snapshots[0]
 	p := newRebuild(pl, r, loss.TitleRestore(r, "rebuild.title", len(all)))
 	p.Estimate(1)
-	p.Guards(rebuildClusterGuards(in, query.Without(query.NodeNames(in.Facts), in.Gone()))...)
+	p.Guards(rebuildClusterGuards(in, lists.Without(query.NodeNames(in.Facts), in.Gone()))...)
 	p.Guards(guard.RequireTrustedSnapshot(in.Snapshots), guard.RequireIntactSnapshot(in.Snapshots, in.Facts.Copies),
 		RequireFullBackup(*in.Rebuild), RequireOldMembersGone(*in.Rebuild, in.Gone()))
 	p.Guards(append(loss.ListReplayGuards(r.Caveats), loss.ListRebuildDataGuards(in)...)...)

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/fullbackup"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -114,7 +115,7 @@ func RequireOldMembersGone(r fullbackup.Rebuild, gone []string) guard.Rule {
 		if len(unknown) > 0 && len(r.Targets) > 0 {
 			return guard.BlockOverridable(msg.M("guard.old-members-gone.unknown", "urls", unknown))
 		}
-		if rest := query.Without(query.NodeNames(f), slices.Concat(r.Nodes(), gone)); len(rest) > 0 && len(r.Targets) > 0 {
+		if rest := lists.Without(query.NodeNames(f), slices.Concat(r.Nodes(), gone)); len(rest) > 0 && len(r.Targets) > 0 {
 			return guard.Warn(msg.M("guard.old-members-gone.left-out", "nodes", rest))
 		}
 		return guard.Pass(msg.M("guard.old-members-gone.pass"))

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
@@ -107,7 +108,7 @@ func replaceCluster(pl *draft.Planner, p *draft.Plan, all []string, b nodeops.Sn
 		p.WayBack(msg.M("restore.way-back"))
 	}
 	api := pl.In.APIsToStop()
-	switch rest := query.Without(all, api); {
+	switch rest := lists.Without(all, api); {
 	case len(rest) == 0: // the run restarts them itself
 	case len(api) == 0:
 		p.Afterwards(msg.M("restore.afterwards"))
@@ -202,7 +203,7 @@ func (sb restoreSteps) followersFirst(ctx context.Context, x *engine.Exec, node 
 	const limit, every = 3 * time.Second, 200 * time.Millisecond
 	f, _ := sb.Live.Latest()
 	n, _ := f.NodeByName(node)
-	f.Nodes = query.Nodes(f, query.Without(sb.In.Targets(), []string{node}))
+	f.Nodes = query.Nodes(f, lists.Without(sb.In.Targets(), []string{node}))
 	if !n.Endpoint.IsLeader() || len(f.Nodes) == 0 {
 		return
 	}
@@ -250,13 +251,13 @@ func Guards(in *planning.Input, all []string, data func(etcdops.Facts) (etcdops.
 		guard.RequireSaneDataDir(all),
 		guard.RequireNoOutsideCause(all, mended...),
 		guard.RequireSpace(all, func(f etcdops.Facts, n nodeops.NodeFacts) int64 { return RestoreNeeds(in, f, n) }),
-		guard.RequireChangeable(query.Without(query.NodeNames(in.Facts), in.Gone())),
+		guard.RequireChangeable(lists.Without(query.NodeNames(in.Facts), in.Gone())),
 		guard.RequireValidCerts(all),
 		guard.RequireCompatibleVersions(),
 		guard.RequireRestoreTool(all),
 	}, platform, []guard.Rule{
-		guard.RequireStartable(query.Without(query.NodeNames(in.Facts), in.Gone()), true),
-		draft.GuardReconciler(in, query.Without(query.NodeNames(in.Facts), in.Gone())),
+		guard.RequireStartable(lists.Without(query.NodeNames(in.Facts), in.Gone()), true),
+		draft.GuardReconciler(in, lists.Without(query.NodeNames(in.Facts), in.Gone())),
 		guard.CheckClocks(),
 	})
 }

@@ -7,13 +7,13 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/collect"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/loss"
 	"github.com/novatui/novatui/workflows/planning"
-	"github.com/novatui/novatui/workflows/query"
 	"github.com/novatui/novatui/workflows/stepkit"
 )
 
@@ -53,7 +53,7 @@ func ListSurvivorGuards(in *planning.Input, all []string) []guard.Rule {
 	return []guard.Rule{
 		guard.RequireIntactSurvivor(in.Facts, in.Verdict, source.Node, runs),
 		guard.RequireLogsCompared(source.Node),
-		loss.GuardLaterWrites(in, loss.NewerDataExists(in, loss.OfNode(source.Node), query.Without(all, []string{source.Node}))),
+		loss.GuardLaterWrites(in, loss.NewerDataExists(in, loss.OfNode(source.Node), lists.Without(all, []string{source.Node}))),
 	}
 }
 

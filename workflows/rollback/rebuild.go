@@ -2,12 +2,12 @@ package rollback
 
 import (
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/install"
 	"github.com/novatui/novatui/workflows/planning"
-	"github.com/novatui/novatui/workflows/query"
 	"github.com/novatui/novatui/workflows/stepkit"
 )
 
@@ -19,7 +19,7 @@ func rollbackRebuild(pl *draft.Planner, r planning.Request) (engine.Plan, error)
 	p.Kept(msg.M("rebuild.rollback.kept", "deletes", true, "aside", in.AsideSuffix(), "dir", in.Host(in.Rebuild.Nodes()[0]).RunDir(u.Request.Tag)))
 	nodes := in.Rebuild.Nodes()
 	p.Guards(RequirePossible(in), guard.RequireReachable(nodes), in.RequireIdentity(nodes), LaterChanges(in), CheckServing(in), CheckWrites(in))
-	p.Guards(install.RequireBlank(query.Without(nodes, u.BegunOn(planning.StepPlace)))) // It would be that of somebody else's repair.
+	p.Guards(install.RequireBlank(lists.Without(nodes, u.BegunOn(planning.StepPlace)))) // It would be that of somebody else's repair.
 	p.Stage("stop", msg.M("rebuild.stage.stop"), install.BuildPerBlankNode(pl.Builder, func(sb install.Steps) []engine.Step {
 		return sb.StopAll(CheckServing(in), CheckWrites(in))
 	})...)

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
@@ -55,7 +56,7 @@ func Plan(pl *draft.Planner, r planning.Request) (engine.Plan, error) {
 		p.Afterwards(msg.M("rollback.afterwards"))
 	}
 	// An API server that the run has taken off for its own list alone goes back by itself.
-	off, alone := query.Without(u.BegunOn(planning.StepAPIOff), query.Without(u.Hosts(), u.Targets())), query.Without(u.BegunOn(planning.StepAPIOff), u.Targets())
+	off, alone := lists.Without(u.BegunOn(planning.StepAPIOff), lists.Without(u.Hosts(), u.Targets())), lists.Without(u.BegunOn(planning.StepAPIOff), u.Targets())
 	if moved := slices.Concat(u.BegunOn(planning.StepAside), u.BegunOn(planning.StepPlace), u.BegunOn(planning.StepEnv), u.BegunOn(planning.StepStart)); len(moved) > 0 {
 		held := u.BegunOn(planning.StepStop)
 		p.Stage("api-off", msg.M("stage.api-off"), pl.API.Stop(off)...)
@@ -90,7 +91,7 @@ func Plan(pl *draft.Planner, r planning.Request) (engine.Plan, error) {
 	p.Stage("address", msg.M("rollback.stage.address"), stepkit.Each(u.BegunOn(planning.StepAddress), undo.revertPeerURLs)...)
 	p.Stage("encryption-config", msg.M("rollback.stage.encryption-config"), stepkit.Encryption(undo).Revert()...)
 	p.Stage("units", msg.M("rollback.stage.units"), units...)
-	p.Stage("api-list", msg.M("servers.stage.back"), stepkit.Each(query.Without(u.BegunOn(planning.StepAPIEtcd), alone), undo.revertEndpoints)...)
+	p.Stage("api-list", msg.M("servers.stage.back"), stepkit.Each(lists.Without(u.BegunOn(planning.StepAPIEtcd), alone), undo.revertEndpoints)...)
 	// An API server on an empty cluster makes the kubelets stop every workload. The next restore starts them.
 	if u.Verdict.State != etcdops.ClusterReplaced {
 		p.Stage("api-on", msg.M("stage.api-on"), pl.API.Start(off)...)

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/collect"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/live"
@@ -83,8 +84,8 @@ func (sb Operator) ApproveRequests(kind planning.StepKind, masters []string, mus
 		if err = errors.Join(nodesErr, err); err != nil {
 			return nil, false, err
 		}
-		open, err = collect.ParseNodeRequests(asked, known, query.Without(silent, sb.In.Labels(sb.In.Gone())))
-		return open, len(query.Without(sb.In.Labels(masters), silent)) == len(masters), err
+		open, err = collect.ParseNodeRequests(asked, known, lists.Without(silent, sb.In.Labels(sb.In.Gone())))
+		return open, len(lists.Without(sb.In.Labels(masters), silent)) == len(masters), err
 	}
 	valid := func(r collect.NodeRequest) bool { return r.Valid }
 	s := New(kind, sb.Via, remote.Change)

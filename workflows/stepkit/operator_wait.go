@@ -9,11 +9,11 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/live"
 	"github.com/novatui/novatui/workflows/planning"
-	"github.com/novatui/novatui/workflows/query"
 	"github.com/novatui/novatui/workflows/verify"
 )
 
@@ -48,7 +48,7 @@ func findUnsettled(in *planning.Input, o etcdops.OperatorFacts) unsettledOperato
 	if len(in.Gone()) > 0 {
 		return u
 	}
-	for _, name := range query.Without(o.Unwell, o.Progressing) {
+	for _, name := range lists.Without(o.Unwell, o.Progressing) {
 		// Before a restore etcd is often down, and then only the condition's own time tells.
 		since, dated := o.UnwellSince[name]
 		if slices.Contains(planned.Unwell, name) || dated && since.Before(in.Facts.CollectedAt) {
@@ -106,7 +106,7 @@ func (sb Operator) VerifyIdle(x *engine.Exec, f etcdops.Facts) []verify.Proof {
 func verifyOperators(in *planning.Input, o etcdops.OperatorFacts, givenUp []string) []verify.Proof {
 	var lack msg.Msg
 	u := findUnsettled(in, o)
-	switch left := slices.Concat(u.progressing, u.degraded, query.Without(u.before, givenUp)); {
+	switch left := slices.Concat(u.progressing, u.degraded, lists.Without(u.before, givenUp)); {
 	case !o.Seen:
 		return []verify.Proof{verify.Skip(verify.New("operators", lack, lack, nil), msg.M("openshift.unseen"))}
 	case o.GuardOff:

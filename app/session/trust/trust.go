@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/app/session"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
 )
@@ -23,12 +24,7 @@ func FindLocalNode(ctx context.Context, c inventory.Cluster) (remote.Node, bool)
 	}
 	ctx, cancel := context.WithTimeout(ctx, session.ResolveTime)
 	defer cancel()
-	for _, n := range c.Nodes {
-		if isLocalNode(ctx, n) {
-			return n, true
-		}
-	}
-	return remote.Node{}, false
+	return lists.Find(c.Nodes, func(n remote.Node) bool { return isLocalNode(ctx, n) })
 }
 
 // FormatFix returns the command that makes a file the user's own.

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // vaultCheck checks Vault's side of a login: the lockout, and the policies, identity groups, token and OIDC clients that
@@ -57,10 +58,10 @@ func (a access) listPolicies() []string {
 		names[i] = strings.ToLower(strings.TrimSpace(name))
 	}
 	slices.Sort(names)
-	return subtract(slices.Compact(names), []string{""})
+	return lists.Without(slices.Compact(names), []string{""})
 }
 
-func omitDefault(policies []string) []string { return subtract(policies, []string{defaultPolicy}) }
+func omitDefault(policies []string) []string { return lists.Without(policies, []string{defaultPolicy}) }
 
 func (v *vaultCheck) readMapping(ctx context.Context, kind, name string) (mapping, error) {
 	if name == "" {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/starvault"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 const (
@@ -112,7 +113,7 @@ func (v *vaultCheck) checkClients(ctx context.Context, clients, providers, open 
 			return v.out.giveUpOnVault(err)
 		case r.fault.id == "" && len(r.assignedBy) > 0:
 			admitted = append(admitted, joinNames(r.assignedBy)+" → "+name)
-			closed = subtract(closed, r.providers)
+			closed = lists.Without(closed, r.providers)
 		case len(clients) == 1 || len(r.assignedBy) > 0: // the fault of a client for other users is irrelevant
 			fault = r.fault
 		}
@@ -159,7 +160,7 @@ func (v *vaultCheck) findRoute(ctx context.Context, client oidcClient, providers
 			serving = append(serving, name)
 		}
 	}
-	r.providers = subtract(serving, subtract(providers, open))
+	r.providers = lists.Without(serving, lists.Without(providers, open))
 	r.fault.args = []any{"client", client.name, "id", client.ID, "providers", joinNames(providers), "key", client.Key}
 	signs, err := v.mount.allowsClient(ctx, "key", client.Key, client)
 	switch {
@@ -173,8 +174,4 @@ func (v *vaultCheck) findRoute(ctx context.Context, client oidcClient, providers
 		r.fault.id = "oidc-key"
 	}
 	return r, err
-}
-
-func subtract(from, names []string) []string {
-	return slices.DeleteFunc(slices.Clone(from), func(name string) bool { return slices.Contains(names, name) })
 }

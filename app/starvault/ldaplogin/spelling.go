@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // findOwnName returns the name in the user's entry, if it is not the typed one and a login with it finds that entry.
@@ -35,9 +36,9 @@ func (c *checker) retryOwnName(ctx context.Context) {
 	retry := newChecker(request, Report{})
 	retry.directory.continueFrom(c.directory)
 	retry.walk(ctx, retry.listAccessSteps())
-	gained := subtract(retry.directory.groups, c.directory.groups)
+	gained := lists.Without(retry.directory.groups, c.directory.groups)
 	if len(gained) == 0 {
-		gained = subtract(retry.vault.access.listPolicies(), c.vault.access.listPolicies())
+		gained = lists.Without(retry.vault.access.listPolicies(), c.vault.access.listPolicies())
 	}
 	blameSpelling := func(instead *Cause) *Cause {
 		c.out.step = instead.Step

@@ -11,6 +11,7 @@ import (
 	"github.com/mholt/archives"
 
 	"github.com/novatui/novatui/etcdops/data/boltformat"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 const (
@@ -69,12 +70,7 @@ func FindFormat(head []byte) (format Format, packed bool) {
 	if isDatabase(head) { // About one meta page in 1,200 is also a valid header of tar.
 		return Format{}, false
 	}
-	for _, f := range formats {
-		if f.matches(head) {
-			return f, true
-		}
-	}
-	return Format{}, false
+	return lists.Find(formats, func(f Format) bool { return f.matches(head) })
 }
 
 // IsPacked reports whether a file begins as an archive or as compressed data does.

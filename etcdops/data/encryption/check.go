@@ -6,6 +6,8 @@ import (
 	"io/fs"
 	"maps"
 	"slices"
+
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // Cause is why an API server cannot read a group, or why that is unknown.
@@ -73,22 +75,12 @@ func (c Check) Fails() bool { return slices.ContainsFunc(c.Nodes, Result.Fails) 
 
 // FindReplacement returns a configuration with which all of the data can be read, a node's rather than a backup's.
 func (c Check) FindReplacement() (Result, bool) {
-	for _, r := range slices.Concat(c.Nodes, c.Backups) {
-		if !r.Fails() && slices.ContainsFunc(c.Keys, r.HasKey) {
-			return r, true
-		}
-	}
-	return Result{}, false
+	return lists.Find(slices.Concat(c.Nodes, c.Backups), func(r Result) bool { return !r.Fails() && slices.ContainsFunc(c.Keys, r.HasKey) })
 }
 
 // FindKey returns a configuration that has a key.
 func (c Check) FindKey(id KeyID) (Result, bool) {
-	for _, r := range slices.Concat(c.Nodes, c.Backups) {
-		if r.HasKey(id) {
-			return r, true
-		}
-	}
-	return Result{}, false
+	return lists.Find(slices.Concat(c.Nodes, c.Backups), func(r Result) bool { return r.HasKey(id) })
 }
 
 // ListKeys returns the keys that samples are encrypted with.

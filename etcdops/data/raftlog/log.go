@@ -11,6 +11,8 @@ import (
 	"go.etcd.io/etcd/server/v3/storage/wal/walpb"
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // Log is the raft log of a cluster, as far as its members' WALs have it.
@@ -118,10 +120,7 @@ func findValidEntries(wals []*WAL) map[uint64]uint64 {
 }
 
 func (l Log) findRun(index uint64) (run, bool) {
-	if i := slices.IndexFunc(l.runs, func(r run) bool { return r.first <= index && index <= r.last }); i >= 0 {
-		return l.runs[i], true
-	}
-	return run{}, false
+	return lists.Find(l.runs, func(r run) bool { return r.first <= index && index <= r.last })
 }
 
 // FindTerm returns the term of the entry at an index.

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/monitor"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/keys"
@@ -52,9 +53,7 @@ func FindLogEvents(f etcdops.Facts) []LogEvent {
 			if e.Count++; line.Time.After(e.At) {
 				e.At = line.Time
 			}
-			if !slices.Contains(e.Nodes, n.Node) {
-				e.Nodes = append(e.Nodes, n.Node)
-			}
+			e.Nodes = lists.AppendNew(e.Nodes, n.Node)
 		}
 	}
 	return events
