@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/data/ancestry"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/objects"
 	"github.com/novatui/novatui/etcdops/nodeops"
@@ -34,7 +35,7 @@ type CopiesFacts struct {
 	// Stored has the member lists in the nodes' WALs. They are read only while no member is healthy.
 	Stored map[string]StoredMembers `json:"stored_members,omitempty"`
 	// Restores are the records of the runs that have restored the cluster, the oldest first.
-	Restores []RestoreRecord `json:"restores,omitempty"`
+	Restores []ancestry.Restore `json:"restores,omitempty"`
 	// Stamp stands for the failed runs and the files that were known at the search, which is repeated when it changes.
 	Stamp string `json:"-"`
 }

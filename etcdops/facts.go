@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/data/encryption"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/network/netprobe"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/starvault"
 	"github.com/novatui/novatui/internal/lists"
@@ -55,7 +56,7 @@ type Facts struct {
 	// StarVault is the state of StarVault's servers; zero without them, and in the facts that a run collects.
 	StarVault starvault.Cluster `json:"starvault,omitzero"`
 	// Network is zero unless a member may be cut off, and in the facts that a run collects.
-	Network NetworkFacts `json:"network,omitzero"`
+	Network netprobe.Facts `json:"network,omitzero"`
 	// Copies are all copies of the data, where they were looked for.
 	Copies CopiesFacts `json:"copies,omitzero"`
 	// Stops are the times at which earlier runs stopped etcd, the oldest first. They are read only while a member is stopped.

@@ -1,12 +1,8 @@
 package etcdops
 
 import (
-	"github.com/novatui/novatui/etcdops/network/netprobe"
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
-
-// NetworkFacts has the results of connections between the nodes, and the firewall rules that stop them.
-type NetworkFacts = netprobe.Facts
 
 // MayBeCutOff reports whether the member of a node runs, or tries to, without being part of a quorum.
 func (f Facts) MayBeCutOff(n nodeops.NodeFacts) bool {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/data/ancestry"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
@@ -37,7 +38,7 @@ func (f Facts) CanReplay(s nodeops.Snapshot) bool {
 
 // WasRestoredFrom reports whether a node has the whole WAL of a restore whose source had a copy's history and revision.
 func (f Facts) WasRestoredFrom(c etcddb.Copy) bool {
-	return slices.ContainsFunc(f.Copies.Restores, func(r RestoreRecord) bool {
+	return slices.ContainsFunc(f.Copies.Restores, func(r ancestry.Restore) bool {
 		isSource := r.Source.Revision == c.Revision && (len(r.Source.Members) == 0 || ShareMember(r.Source.Members, c.ListMemberIDs()))
 		return isSource && slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
 			return n.Reachable && n.WAL.FirstEntry == 1 && slices.Contains(r.Founded, n.Log.MemberID)

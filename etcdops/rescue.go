@@ -3,6 +3,7 @@ package etcdops
 import (
 	"slices"
 
+	"github.com/novatui/novatui/etcdops/data/ancestry"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/majority"
@@ -24,7 +25,7 @@ func (f Facts) CanRescue() bool {
 func (f Facts) mayHaveAllWrites(n nodeops.NodeFacts) bool {
 	_, tag := n.Env.Founded()
 	isRestored := tag != "" || n.Log.SeenRevision > int64(n.Log.Index)+1 || //nolint:gosec // A log is far shorter than that.
-		slices.ContainsFunc(f.Copies.Restores, func(r RestoreRecord) bool { return slices.Contains(r.Founded, n.Log.MemberID) })
+		slices.ContainsFunc(f.Copies.Restores, func(r ancestry.Restore) bool { return slices.Contains(r.Founded, n.Log.MemberID) })
 	return n.WAL.FirstEntry == 1 && n.Log.Known() && !isRestored
 }
 

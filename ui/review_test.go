@@ -19,6 +19,7 @@ import (
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/guard"
 )
 
 // offlineSite lets the planner work from stored facts alone.
@@ -141,7 +142,7 @@ func TestGoneNodesShareOneReason(t *testing.T) {
 	plan := buildLabPlan(t, "restore")
 	for _, node := range []string{"master-4", "master-5"} {
 		plan.Guards = append(plan.Guards, engine.Finding{
-			ID: "gone:" + node, Result: engine.Block, Reason: msg.M("guard.gone.lost", "node", node), Override: draft.GonePhrase(node),
+			ID: "gone:" + node, Result: engine.Block, Reason: msg.M("guard.gone.lost", "node", node), Override: guard.GonePhrase(node),
 		})
 	}
 	d := openReview(t, "en", plan, 120, 36)
@@ -153,7 +154,7 @@ func TestGoneNodesShareOneReason(t *testing.T) {
 		}
 		d.press("enter")
 	}
-	for _, phrase := range []string{draft.GonePhrase("master-4"), draft.GonePhrase("master-5"), plan.Cluster} {
+	for _, phrase := range []string{guard.GonePhrase("master-4"), guard.GonePhrase("master-5"), plan.Cluster} {
 		d.shows(phrase)
 		d.write(phrase)
 		d.press("enter")

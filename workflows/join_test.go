@@ -13,7 +13,6 @@ import (
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
-	"github.com/novatui/novatui/workflows/draft"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/planning"
@@ -22,7 +21,7 @@ import (
 func joinOf(node string, gone ...string) planning.Request {
 	r := planning.Request{Procedure: nodeops.ProcedureJoin, Nodes: []string{node}, Gone: gone, Overrides: map[string]string{}}
 	for _, host := range gone {
-		r.Overrides[guard.GoneID+":"+host] = draft.GonePhrase(host)
+		r.Overrides[guard.GoneID+":"+host] = guard.GonePhrase(host)
 	}
 	return r
 }

@@ -251,9 +251,6 @@ func Repairs() []string {
 	})
 }
 
-// ReplacesCluster reports whether a procedure replaces the data of every member.
-func ReplacesCluster(name nodeops.Procedure) bool { return planning.Replaces(name) }
-
 // Takes is Estimate for the platform and the database of a cluster.
 func Takes(name nodeops.Procedure, f etcdops.Facts, n int) time.Duration {
 	return EstimateFrom(name, f, n, nodeops.Snapshot{})

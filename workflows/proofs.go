@@ -11,9 +11,6 @@ import (
 	"github.com/novatui/novatui/workflows/verify"
 )
 
-// Proofs reads the proofs of a run from the values in its journal, in order.
-func Proofs(values map[string]string) []verify.Proof { return verify.Read(values) }
-
 // Judge tells what holds of a cluster that a plan was to leave healthy, from facts
 // taken now: what the report of a run that did not come to its own proof can say.
 func (o Opened) Judge(f etcdops.Facts, v etcdops.Verdict) []verify.Proof {

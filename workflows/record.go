@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/data/ancestry"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/workflows/engine"
@@ -16,7 +17,7 @@ import (
 
 // RecordRestore returns which history a run has begun, and from which data. It is zero unless the run bootstraps the cluster
 // with a token of its own. All of it follows from the plan and the journal, so the runs of every version have a record.
-func (o Opened) RecordRestore(state engine.State) (r etcdops.RestoreRecord) {
+func (o Opened) RecordRestore(state engine.State) (r ancestry.Restore) {
 	if !planning.Replaces(o.Request.Procedure) || query.IsManual(o.Before.Facts) {
 		return r
 	}
@@ -67,19 +68,19 @@ func boundStart(f etcdops.Facts, state engine.State, served bool) time.Time {
 }
 
 // describeRestored returns the members and the time of a run's source.
-func describeRestored(in *planning.Input, replaced []string) etcdops.RestoredSource {
+func describeRestored(in *planning.Input, replaced []string) ancestry.Source {
 	if len(in.Snapshots) > 0 {
-		return etcdops.RestoredSource{Members: in.Snapshots[0].MemberIDs, At: in.Snapshots[0].Time()}
+		return ancestry.Source{Members: in.Snapshots[0].MemberIDs, At: in.Snapshots[0].Time()}
 	}
 	if in.Request.Procedure == nodeops.ProcedurePractice {
-		return etcdops.RestoredSource{Members: replaced}
+		return ancestry.Source{Members: replaced}
 	}
 	n, _ := in.SalvageSource()
 	own := appendID(appendID(nil, n.Endpoint.MemberID), n.Log.MemberID)
 	if m, _ := in.Facts.MemberOf(n.Node); len(own) == 0 || slices.Contains(own, m.ID) {
 		own = append(own, replaced...)
 	}
-	return etcdops.RestoredSource{Members: own}
+	return ancestry.Source{Members: own}
 }
 
 func appendID(ids []string, id string) []string {

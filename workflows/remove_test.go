@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/novatui/novatui/etcdops/nodeops"
-	"github.com/novatui/novatui/workflows/draft"
+	"github.com/novatui/novatui/workflows/guard"
 	"github.com/novatui/novatui/workflows/member"
 	"github.com/novatui/novatui/workflows/planning"
 )
@@ -25,7 +25,7 @@ func TestRemoveAsksOfEachMachine(t *testing.T) {
 	if final, typed := blocks(p); len(final) > 0 || !slices.Equal(typed, []string{"gone:master-4", "gone:master-5"}) {
 		t.Fatalf("blocked by %v, to be typed %v", final, typed)
 	}
-	r.Overrides = map[string]string{"gone:master-4": draft.GonePhrase("master-4"), "gone:master-5": draft.GonePhrase("master-4")}
+	r.Overrides = map[string]string{"gone:master-4": guard.GonePhrase("master-4"), "gone:master-5": guard.GonePhrase("master-4")}
 	if _, typed := blocks(mustBuild(t, noSite{}, f, v, r)); !slices.Equal(typed, []string{"gone:master-5"}) {
 		t.Errorf("after one phrase for both: %v", typed)
 	}

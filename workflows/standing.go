@@ -57,7 +57,7 @@ func ExplainClosing(run engine.RunInfo, f etcdops.Facts, v etcdops.Verdict, fix 
 	// A defragmentation may have switched off OpenShift's own, which only its resume switches on again.
 	tookItsPlace := isOlder && fix.Request.Procedure == was.Verdict.Recommended.Procedure && !c.is(nodeops.ProcedureDefrag) &&
 		JudgeRun(run, was.Facts, was.Verdict).Standing == engine.Superseded
-	if tookItsPlace || isOlder && ReplacesCluster(fix.Request.Procedure) {
+	if tookItsPlace || isOlder && planning.Replaces(fix.Request.Procedure) {
 		return msg.M("runs.why.fixed", "what", fix.Title.Done())
 	}
 	return c.findObsolete()
@@ -114,7 +114,7 @@ func (c runCase) judge() (engine.Standing, msg.Msg) {
 
 // giveWay returns the standing of a run that comes after the recommended fix.
 func (c runCase) giveWay() engine.Standing {
-	if ReplacesCluster(c.verdict.Recommended.Procedure) || c.isRecommendedAgain() {
+	if planning.Replaces(c.verdict.Recommended.Procedure) || c.isRecommendedAgain() {
 		return engine.Superseded
 	}
 	return engine.Waiting
@@ -140,7 +140,7 @@ func (c runCase) judgeHarmless() (standing engine.Standing, decided bool) {
 	switch {
 	case was == nodeops.ProcedurePostRestore: // What made it fail has to be fixed first.
 		return engine.Waiting, true
-	case was == nodeops.ProcedureFixCause && (c.run.Outcome == engine.OutcomeStopped || len(c.run.Nodes) > 0 || ReplacesCluster(fix)):
+	case was == nodeops.ProcedureFixCause && (c.run.Outcome == engine.OutcomeStopped || len(c.run.Nodes) > 0 || planning.Replaces(fix)):
 		return engine.Superseded, true
 	case was == nodeops.ProcedureDefrag && fix == nodeops.ProcedureRestart:
 		return engine.MustResume, true // etcd is silent while it defragments, and a resume waits for that.
@@ -240,7 +240,7 @@ func (c runCase) hasStarted() bool {
 	return c.run.HasFailed() || !slices.ContainsFunc(c.in.Targets(), func(node string) bool { return !c.journal.done(planning.StepStart, node) })
 }
 
-func (c runCase) replaces() bool { return ReplacesCluster(nodeops.Procedure(c.run.Procedure)) }
+func (c runCase) replaces() bool { return planning.Replaces(nodeops.Procedure(c.run.Procedure)) }
 
 // is reports whether the run, or the run that it rolls back, is of one of the procedures.
 func (c runCase) is(procedures ...nodeops.Procedure) bool {

@@ -10,8 +10,8 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/remote"
-	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // WritePlanSummary prints a plan without its commands, so that its losses and warnings stay on the screen beside the
@@ -32,7 +32,7 @@ func WritePlanSummary(w io.Writer, plan engine.Plan, pr *msg.Printer) error {
 func WritePlanTerms(w io.Writer, plan engine.Plan, pr *msg.Printer) error {
 	var b strings.Builder
 	b.WriteString(Wrap(pr.S(plan.Title), "", Width) + "\n")
-	if workflows.ReplacesCluster(nodeops.Procedure(plan.Procedure)) {
+	if planning.Replaces(nodeops.Procedure(plan.Procedure)) {
 		plan.Afterwards = msg.Msg{} // The run ends with the commands for it.
 	}
 	if plan.NoReturnCosts && plan.NoReturnAt() > 0 {

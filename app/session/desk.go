@@ -121,7 +121,7 @@ func (d *Desk) Plan(ctx context.Context, r backend.PlanRequest) (engine.Plan, er
 	}
 	d.planning.Lock()
 	defer d.planning.Unlock()
-	if !workflows.ReplacesCluster(r.Procedure) {
+	if !planning.Replaces(r.Procedure) {
 		return d.buildPlan(ctx, convertRequest(r))
 	}
 	plan, err := d.reuseOrRecover(ctx, r, d.buildPlan)

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/data/ancestry"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
@@ -31,7 +32,7 @@ type restoreLog struct {
 // loggedRun is what a run shows about the histories. It is zero for one of another cluster, or that cannot be read.
 type loggedRun struct {
 	journalBytes int64
-	record       etcdops.RestoreRecord
+	record       ancestry.Restore
 	// undid is the run that it has rolled back.
 	undid string
 	stops []etcdops.RunStop
@@ -45,7 +46,7 @@ func changesHistory(id string) bool {
 }
 
 // list returns the records, the oldest first. A run that cannot be read is left out, like another tool's restore.
-func (l *restoreLog) list(ctx context.Context, f etcdops.Facts) []etcdops.RestoreRecord {
+func (l *restoreLog) list(ctx context.Context, f etcdops.Facts) []ancestry.Restore {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	local := engine.ListRunIDs(l.session.Dirs.Runs())
@@ -54,7 +55,7 @@ func (l *restoreLog) list(ctx context.Context, f etcdops.Facts) []etcdops.Restor
 	return listRecords(l.read)
 }
 
-func listRecords(read map[string]loggedRun) (records []etcdops.RestoreRecord) {
+func listRecords(read map[string]loggedRun) (records []ancestry.Restore) {
 	undone := map[string]bool{}
 	for _, run := range read {
 		undone[run.undid] = true
@@ -69,13 +70,13 @@ func listRecords(read map[string]loggedRun) (records []etcdops.RestoreRecord) {
 }
 
 // ListRestores returns the records of the cluster's restores, the oldest first.
-func (s *Session) ListRestores(ctx context.Context, f etcdops.Facts) []etcdops.RestoreRecord {
+func (s *Session) ListRestores(ctx context.Context, f etcdops.Facts) []ancestry.Restore {
 	return s.collector.ListRestores(ctx, f)
 }
 
 // ListRestores returns the records of this machine's restores of any cluster, the oldest first. They are for files that
 // come without a cluster, whose member IDs tell which ones apply.
-func (d StateDir) ListRestores() []etcdops.RestoreRecord {
+func (d StateDir) ListRestores() []ancestry.Restore {
 	read := map[string]loggedRun{}
 	for _, id := range selectNewest(engine.ListRunIDs(d.Runs())) {
 		if plan, state, err := d.loadRun(id); err == nil {

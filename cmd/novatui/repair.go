@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/restore"
 )
 
@@ -144,7 +145,7 @@ func (o *repairOptions) showPlan(plan engine.Plan, approval engine.Approval) err
 		return err
 	}
 	// The steps of a restore would push what it loses, or later its result, off the screen.
-	omitsSteps := o.confirm == plan.Cluster || o.mayAsk() && workflows.ReplacesCluster(nodeops.Procedure(plan.Procedure))
+	omitsSteps := o.confirm == plan.Cluster || o.mayAsk() && planning.Replaces(nodeops.Procedure(plan.Procedure))
 	if omitsSteps && !o.term.wantsJSON() && !o.term.verbose {
 		return output.WritePlanTerms(o.term.stderr, plan, o.term.advicePrinter())
 	}

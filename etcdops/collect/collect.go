@@ -117,7 +117,7 @@ func (c *Collector) collect(ctx context.Context, probes planeProbes) (etcdops.Fa
 		nodes, members := slices.Clone(f.Nodes), slices.Clone(f.Members)
 		var plane controlplane.Facts
 		var vault starvault.Cluster
-		var network etcdops.NetworkFacts
+		var network netprobe.Facts
 		var networkNodes []netprobe.Node
 		if probes != nil {
 			networkNodes = listNetworkNodes(f, probes.listNodes())
@@ -156,7 +156,7 @@ func (c *Collector) CollectNodes(ctx context.Context, prev etcdops.Facts, names 
 	}
 	f := prev
 	f.CollectedAt, f.HashRevision, f.LoginTook, f.ControlPlane, f.StarVault = began, 0, 0, controlplane.Facts{}, starvault.Cluster{}
-	f.Nodes, f.Network = slices.Clone(prev.Nodes), etcdops.NetworkFacts{}
+	f.Nodes, f.Network = slices.Clone(prev.Nodes), netprobe.Facts{}
 	answers := make([]answer, len(c.nodes))
 	errs := remote.Each(c.nodes, func(i int, n remote.Node) error {
 		known, _ := c.clients.state(n.Name)

@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/agent/protocol"
+	"github.com/novatui/novatui/etcdops/data/ancestry"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
@@ -25,7 +26,7 @@ type copySearch struct {
 	// failures: see UseFailures.
 	failures func() []etcdops.FailedSource
 	// restores: see UseRestores.
-	restores func(context.Context, etcdops.Facts) []etcdops.RestoreRecord
+	restores func(context.Context, etcdops.Facts) []ancestry.Restore
 	// passed: see PassOver.
 	passed passedTag
 	// compareFiles: see CompareFiles.

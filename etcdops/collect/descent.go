@@ -12,16 +12,16 @@ import (
 )
 
 // UseRestores tells the collector how to list the cluster's earlier restores, the oldest first.
-func (c *Collector) UseRestores(list func(context.Context, etcdops.Facts) []etcdops.RestoreRecord) {
+func (c *Collector) UseRestores(list func(context.Context, etcdops.Facts) []ancestry.Restore) {
 	c.search.restores = list
 }
 
 // ListRestores returns the cluster's restores, the oldest first. A search for copies puts them into the facts.
-func (c *Collector) ListRestores(ctx context.Context, f etcdops.Facts) []etcdops.RestoreRecord {
+func (c *Collector) ListRestores(ctx context.Context, f etcdops.Facts) []ancestry.Restore {
 	return c.search.listRestores(ctx, f)
 }
 
-func (s *copySearch) listRestores(ctx context.Context, f etcdops.Facts) []etcdops.RestoreRecord {
+func (s *copySearch) listRestores(ctx context.Context, f etcdops.Facts) []ancestry.Restore {
 	if s.restores == nil {
 		return nil
 	}
@@ -38,10 +38,10 @@ func (s *copySearch) rankCopies(ctx context.Context, f *etcdops.Facts) {
 }
 
 // markDescents sets Copy.Descent.
-func markDescents(f *etcdops.Facts, restores []etcdops.RestoreRecord) {
+func markDescents(f *etcdops.Facts, restores []ancestry.Restore) {
 	e := ancestry.Evidence{Nodes: len(f.Nodes)}
 	for _, c := range f.Copies.List {
-		source := etcdops.RestoredSource{Revision: c.Revision, At: c.Moment()}
+		source := ancestry.Source{Revision: c.Revision, At: c.Moment()}
 		if c.Condition == etcddb.Whole && !c.Empty && !f.IsOfOtherCluster(c) {
 			source.Members = nodeops.ListMemberIDs(c.Members)
 			if n, _ := f.NodeByName(c.Node); c.Kind == etcddb.Member {
@@ -60,7 +60,7 @@ func markDescents(f *etcdops.Facts, restores []etcdops.RestoreRecord) {
 			continue
 		}
 		// The plans of earlier versions lack the source's members, but the file may still be there.
-		same := slices.IndexFunc(e.Sources, func(s etcdops.RestoredSource) bool { return s.Revision == r.Source.Revision && s.At.Equal(r.Source.At) })
+		same := slices.IndexFunc(e.Sources, func(s ancestry.Source) bool { return s.Revision == r.Source.Revision && s.At.Equal(r.Source.At) })
 		if len(r.Source.Members) == 0 && same >= 0 {
 			r.Source.Members = e.Sources[same].Members
 		}

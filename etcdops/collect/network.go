@@ -69,7 +69,7 @@ func listNetworkPorts(n nodeops.NodeFacts, m nodeops.Member, plane controlplane.
 	return ports
 }
 
-func (a *nodeAccess) measureNetwork(ctx context.Context, nodes []netprobe.Node) etcdops.NetworkFacts {
+func (a *nodeAccess) measureNetwork(ctx context.Context, nodes []netprobe.Node) netprobe.Facts {
 	return netprobe.Measure(ctx, func(ctx context.Context, node string, cmd remote.Command) ([]byte, error) {
 		return a.run(ctx, node, cmd, nil)
 	}, nodes)

@@ -125,13 +125,6 @@ func (e *endpoint) values(ctx context.Context, limit time.Duration, prefixes []s
 	return values, err
 }
 
-// Deleted gives what lay under each key below a prefix that the living cluster has deleted and not made again. It
-// remembers the last five to ten minutes, until an API server has the history dropped.
-func (c *Collector) Deleted(ctx context.Context, f etcdops.Facts, prefix string) (map[string][]byte, error) {
-	deletions, err := c.ListDeletions(ctx, f, prefix)
-	return deletions.Values, err
-}
-
 // Deletions are deleted keys, with their last values and the revisions that have deleted them.
 type Deletions struct {
 	Values    map[string][]byte

@@ -25,12 +25,6 @@ type Setting struct {
 	Line int
 }
 
-// Setting returns the place of a flag, given without dashes.
-func (m Manifest) Setting(flag string) Setting {
-	f, _ := m.Flag(flag)
-	return Setting{File: m.Path, Name: "--" + flag, Line: f.Line}
-}
-
 // Reference is a setting that names a file.
 type Reference struct {
 	// Reader is the program that reads the file.

@@ -165,6 +165,3 @@ func (ch repairChooser) recommendRenewal(expiry string) (etcdops.Recommendation,
 	})
 	return act(nodeops.ProcedureRenew, nodes, "reissue"), true
 }
-
-// CoversHost reports whether a certificate is valid for a host.
-func CoversHost(c nodeops.CertFacts, host string) bool { return pki.CoversHost(c, host) }

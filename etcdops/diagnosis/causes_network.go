@@ -78,7 +78,7 @@ func findEndToBlame(f etcdops.Facts, l netprobe.Link) string {
 	return blamed
 }
 
-func blameFirewall(causes *causeBuilder, network etcdops.NetworkFacts, node string, blocks []firewall.Block) {
+func blameFirewall(causes *causeBuilder, network netprobe.Facts, node string, blocks []firewall.Block) {
 	variant, sure := "firewall", etcdops.Certain
 	if blocks[0].Unsure {
 		variant, sure = "firewall-unsure", etcdops.Likely
@@ -121,7 +121,7 @@ func explainKeeping(tool firewall.Tool) msg.Msg {
 }
 
 // blamePath names a node whose connections fail although no rule was found, and says which rules were read.
-func blamePath(causes *causeBuilder, network etcdops.NetworkFacts, node string) {
+func blamePath(causes *causeBuilder, network netprobe.Facts, node string) {
 	var read, withoutNft []string
 	for _, fw := range network.Firewalls {
 		for _, tool := range fw.Read {

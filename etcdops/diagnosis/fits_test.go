@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"testing"
 
+	"github.com/novatui/novatui/etcdops/controlplane/pki"
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
@@ -71,7 +72,7 @@ func TestCertificatesFit(t *testing.T) {
 		{"fd00::1", "fd00:0:0::1", true},
 		{"master-1", "10.0.0.1", false},
 	} {
-		if got := CoversHost(nodeops.CertFacts{SANs: []string{c.san}}, c.host); got != c.want {
+		if got := pki.CoversHost(nodeops.CertFacts{SANs: []string{c.san}}, c.host); got != c.want {
 			t.Errorf("%s for %s: %v", c.san, c.host, got)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/etcdops/collect"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/text/untrusted"
 )
 
 // What a closer look found is told here: what fills a disk, who slows it, what a clock
@@ -67,7 +68,7 @@ func adviseRoom(f etcdops.Facts, c *etcdops.Cause, n nodeops.NodeFacts) {
 		do = append(do, msg.M("relieve.do.run", "node", n.Node, "size", nodeops.SizeText(relief.Bytes)), msg.M("relieve.do.by-hand", "command", command))
 	}
 	if n.Data.FreeInodes == 0 || n.WAL.FreeInodes == 0 {
-		do = append(do, msg.M("relieve.do.inodes", "mount", nodeops.Quoted(n.Room.Mount)))
+		do = append(do, msg.M("relieve.do.inodes", "mount", untrusted.Quote(n.Room.Mount)))
 	}
 	for i, u := range n.Room.Uses {
 		c.Evidence = append(c.Evidence, evidence(n.Node, "%s: %s", humanize.Bytes(uint64(max(u.Bytes, 0))), u.Path)) //nolint:gosec // it is not negative
@@ -76,14 +77,14 @@ func adviseRoom(f etcdops.Facts, c *etcdops.Cause, n nodeops.NodeFacts) {
 		}
 	}
 	if n.Room.Partly {
-		do = append(do, msg.M("relieve.do.partly", "mount", nodeops.Quoted(n.Room.Mount)))
+		do = append(do, msg.M("relieve.do.partly", "mount", untrusted.Quote(n.Room.Mount)))
 	}
 	c.Do = instead(c.Do, "free-space", do)
 }
 
 // useAdvice says what of something that takes room may go, and how.
 func useAdvice(u nodeops.UseFacts, r nodeops.RoomFacts) msg.Msg {
-	return msg.M("relieve.do."+string(u.Kind), "size", nodeops.SizeText(u.Bytes), "path", u.Path, "quoted", nodeops.Quoted(u.Path),
+	return msg.M("relieve.do."+string(u.Kind), "size", nodeops.SizeText(u.Bytes), "path", u.Path, "quoted", untrusted.Quote(u.Path),
 		"command", u.ByHand(r), "process", u.Process, "pid", u.PID)
 }
 

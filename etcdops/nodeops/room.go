@@ -273,9 +273,6 @@ func classifyPath(p string) UseKind {
 	return UseOther
 }
 
-// Quoted returns path quoted for a shell.
-func Quoted(path string) string { return remote.Quote(path) }
-
 // ByHand returns the command that frees the space manually, for the kinds where it depends on the node, or else "".
 func (u UseFacts) ByHand(r RoomFacts) string {
 	switch u.Kind {

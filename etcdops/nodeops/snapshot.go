@@ -7,13 +7,9 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/data/backupfile"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/remote"
 )
-
-// MaxSnapshotBytes is the default limit of what an archive may unpack to.
-const MaxSnapshotBytes = backupfile.DefaultMaxBytes
 
 // Snapshot is a backup on a node, from the probe that lists it to the step that restores it. Each stage fills in more
 // fields: the probe those of a directory listing, the agent's search the content, and the inspection for a plan the

@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
+	"github.com/novatui/novatui/workflows/planning"
 )
 
 // adviceView words the procedures as the diagnosis has assessed them.
@@ -97,7 +98,7 @@ func (v adviceView) verdictWord(a workflows.Assessed) string {
 // rate returns the verdict to show. Replacing every member's data is never just available: the preflight checks may
 // allow it where a milder fix keeps all writes.
 func (v adviceView) rate(a workflows.Assessed) string {
-	if a.Verdict == workflows.Allowed && workflows.ReplacesCluster(a.Procedure) && a.Procedure != v.verdict.Recommended.Procedure {
+	if a.Verdict == workflows.Allowed && planning.Replaces(a.Procedure) && a.Procedure != v.verdict.Recommended.Procedure {
 		return workflows.Confirm
 	}
 	return a.Verdict

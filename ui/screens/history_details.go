@@ -114,7 +114,7 @@ func (v runDetails) renderHeadline(w int) []string {
 	case r.Report != nil:
 		return append(v.Wrap(theme.Strong, r.Report.Summary.Headline, w), v.Wrap(theme.Plain, r.Report.Why, w)...)
 	case r.Active || r.Resumable:
-		sentences := TellRun(v.P, r.RunInfo, v.now)
+		sentences := runhistory.Describe(v.P, r.RunInfo, v.now)
 		return append(v.WrapText(theme.Warn, sentences[0], w), v.WrapText(theme.Plain, strings.Join(sentences[1:], " "), w)...)
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/overlay"
 	"github.com/novatui/novatui/ui/theme"
+	"github.com/novatui/novatui/workflows/report/runhistory"
 )
 
 // ShowRecording makes this the wizard of a saved diagnosis, and returns its first screen. What qualifies the diagnosis
@@ -21,7 +22,7 @@ func (s *Wizard) ShowRecording(r backend.Recording) Screen {
 		s.Open(overlay.NewViewer(s.Kit, msg.M("ui.offline.notes"), func(w int) []string {
 			lines := s.paint().Wrap(theme.Warn, r.Difference, w)
 			for _, run := range r.Runs {
-				lines = widget.JoinBlocks(lines, s.paint().Wrap(theme.Warn, msg.Raw(strings.Join(TellRun(s.P, run, r.At), " ")), w))
+				lines = widget.JoinBlocks(lines, s.paint().Wrap(theme.Warn, msg.Raw(strings.Join(runhistory.Describe(s.P, run, r.At), " ")), w))
 			}
 			if len(r.Runs) > 0 {
 				lines = widget.JoinBlocks(lines, s.paint().Wrap(theme.Plain, msg.M("ui.offline.run-first"), w))

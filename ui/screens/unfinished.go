@@ -2,13 +2,11 @@ package screens
 
 import (
 	"context"
-	"time"
 
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/nodeops"
-	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/theme"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -53,7 +51,7 @@ func (s *Wizard) underway() bool { return len(s.Unfinished) > 0 && s.Unfinished[
 // underwayLines say what it is doing, the first sentence louder than the rest.
 func (s *Wizard) underwayLines(w, most int) []string {
 	var out []string
-	for i, said := range TellRun(s.P, s.Unfinished[0], s.Now()) {
+	for i, said := range runhistory.Describe(s.P, s.Unfinished[0], s.Now()) {
 		token := theme.Plain
 		if i == 0 {
 			token = theme.Warn
@@ -61,10 +59,4 @@ func (s *Wizard) underwayLines(w, most int) []string {
 		out = append(out, s.paint().Paragraph(token, msg.Raw(said), w, 3)...)
 	}
 	return out[:min(len(out), most)]
-}
-
-// TellRun says in a few sentences what a run is doing, since when and where, or how far
-// it came and when it stopped. The first one is the one that matters.
-func TellRun(p *text.Printer, r engine.RunInfo, now time.Time) []string {
-	return runhistory.Describe(p, r, now)
 }

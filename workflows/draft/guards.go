@@ -84,9 +84,6 @@ func SilentNodes(f etcdops.Facts) []string {
 	return nodes
 }
 
-// GonePhrase is what must be typed for a machine to be taken for gone.
-func GonePhrase(host string) string { return guard.GonePhrase(host) }
-
 // StayedAway: between the plan and the start of the new cluster a machine that was given up may
 // be switched on again. With others it is a majority of the old cluster, since the run has
 // stopped the rest; clients write there, and all of that would be lost. As long as no new member

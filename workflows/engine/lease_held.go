@@ -11,6 +11,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/remote"
+	"github.com/novatui/novatui/workflows/engine/onnodes"
 )
 
 const (
@@ -78,13 +79,13 @@ func (h *nodeHeld) renew() {
 	}
 	h.mu.Unlock()
 	record := h.encoded()
-	answers := ask(h.ctx, ours, func(ctx context.Context, node string) (LeaseSeen, error) {
+	answers := ask(h.ctx, ours, func(ctx context.Context, node string) (onnodes.LeaseSeen, error) {
 		return h.lease.Keeper.Renew(ctx, node, token, record)
 	})
 	if yes, _ := h.judge(answers); yes < h.lease.majority() {
 		return
 	}
-	for _, a := range ask(h.ctx, missing, func(ctx context.Context, node string) (LeaseSeen, error) {
+	for _, a := range ask(h.ctx, missing, func(ctx context.Context, node string) (onnodes.LeaseSeen, error) {
 		return h.lease.Keeper.Take(ctx, node, token, record, "")
 	}) {
 		if a.err == nil && a.seen.Token == token {
@@ -211,7 +212,7 @@ func (h *nodeHeld) giveBack() error {
 	ctx, cancel := context.WithTimeout(context.Background(), giveBackPatience)
 	defer cancel()
 	var errs []error
-	for _, a := range ask(ctx, h.lease.Nodes, func(ctx context.Context, node string) (LeaseSeen, error) {
+	for _, a := range ask(ctx, h.lease.Nodes, func(ctx context.Context, node string) (onnodes.LeaseSeen, error) {
 		return h.lease.Keeper.Release(ctx, node, h.record.Token)
 	}) {
 		if a.err != nil && h.nodes[a.node] {

@@ -42,18 +42,15 @@ const (
 	leaseSchema = "novatui/lease/v1"
 )
 
-// LeaseSeen is what a node says of its lease.
-type LeaseSeen = onnodes.LeaseSeen
-
 // LeaseKeeper takes and gives back the lease of one node. Its methods may be
 // called from several goroutines; they end with ctx.
 type LeaseKeeper interface {
-	Look(ctx context.Context, node string) (LeaseSeen, error)
+	Look(ctx context.Context, node string) (onnodes.LeaseSeen, error)
 	// Take takes the lease for token where it is free, or token's already, or where the
 	// holder's token is over.
-	Take(ctx context.Context, node, token string, record []byte, over string) (LeaseSeen, error)
-	Renew(ctx context.Context, node, token string, record []byte) (LeaseSeen, error)
-	Release(ctx context.Context, node, token string) (LeaseSeen, error)
+	Take(ctx context.Context, node, token string, record []byte, over string) (onnodes.LeaseSeen, error)
+	Renew(ctx context.Context, node, token string, record []byte) (onnodes.LeaseSeen, error)
+	Release(ctx context.Context, node, token string) (onnodes.LeaseSeen, error)
 	// Fence makes of a command one that the node runs only while the lease is
 	// token's; Fenced tells from how it ended that it was not run.
 	Fence(node, token string, c remote.Command) remote.Command
@@ -175,12 +172,12 @@ func (l LocalLease) seat() (string, error) {
 // answer is what one node said, or why it said nothing.
 type answer struct {
 	node string
-	seen LeaseSeen
+	seen onnodes.LeaseSeen
 	err  error
 }
 
 // ask asks nodes at once and waits for all.
-func ask(ctx context.Context, nodes []string, fn func(ctx context.Context, node string) (LeaseSeen, error)) []answer {
+func ask(ctx context.Context, nodes []string, fn func(ctx context.Context, node string) (onnodes.LeaseSeen, error)) []answer {
 	out := make([]answer, len(nodes))
 	var wg sync.WaitGroup
 	for i, node := range nodes {
@@ -190,10 +187,10 @@ func ask(ctx context.Context, nodes []string, fn func(ctx context.Context, node 
 	return out
 }
 
-func askOne(ctx context.Context, node string, fn func(ctx context.Context, node string) (LeaseSeen, error)) answer {
+func askOne(ctx context.Context, node string, fn func(ctx context.Context, node string) (onnodes.LeaseSeen, error)) answer {
 	ctx, cancel := context.WithTimeout(ctx, leasePatience)
 	defer cancel()
-	seen, err := protect("the lock on "+node, func() (LeaseSeen, error) { return fn(ctx, node) })
+	seen, err := protect("the lock on "+node, func() (onnodes.LeaseSeen, error) { return fn(ctx, node) })
 	return answer{node, seen, err}
 }
 
@@ -235,7 +232,7 @@ func (h *nodeHeld) acquire(ctx context.Context) error {
 
 func (h *nodeHeld) take(ctx context.Context, nodes []string, over map[string]string) []answer {
 	record := h.encoded()
-	answers := ask(ctx, nodes, func(ctx context.Context, node string) (LeaseSeen, error) {
+	answers := ask(ctx, nodes, func(ctx context.Context, node string) (onnodes.LeaseSeen, error) {
 		seen, err := h.lease.Keeper.Take(ctx, node, h.record.Token, record, over[node])
 		if err == nil && seen.Token == "" { // Without a holder there is no conflict: the node has failed.
 			err = errors.New("the lease is free, but could not be acquired")
@@ -344,7 +341,7 @@ func (l NodeLease) Holder(ctx context.Context) (*LockedError, []string) {
 // Break takes a lease away from the nodes that it was seen on, for whoever is
 // sure that its holder is gone. The error names the first node that failed.
 func (l NodeLease) Break(ctx context.Context, seen *LockedError) error {
-	for _, a := range ask(ctx, seen.Nodes, func(ctx context.Context, node string) (LeaseSeen, error) {
+	for _, a := range ask(ctx, seen.Nodes, func(ctx context.Context, node string) (onnodes.LeaseSeen, error) {
 		return l.Keeper.Release(ctx, node, seen.Token)
 	}) {
 		switch {
@@ -359,7 +356,7 @@ func (l NodeLease) Break(ctx context.Context, seen *LockedError) error {
 
 // recordOf reads a record as far as it is one. It comes from a node and may be
 // anything: it is cleaned and cut.
-func recordOf(seen LeaseSeen) leaseRecord {
+func recordOf(seen onnodes.LeaseSeen) leaseRecord {
 	var r leaseRecord
 	if json.Unmarshal(seen.Record, &r) != nil {
 		r = leaseRecord{}

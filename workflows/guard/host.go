@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/text/untrusted"
 	"github.com/novatui/novatui/workflows/query"
 )
 
@@ -101,7 +102,7 @@ func RequireChangeable(nodes []string) Rule {
 				return Block(msg.M("guard.changeable.lacks", "node", n.Node, "program", n.Needs.Lacks))
 			}
 			if place := n.Needs.Locked; place != "" {
-				return Block(msg.M("guard.changeable.locked", "node", n.Node, "path", place, "quoted", nodeops.Quoted(place)))
+				return Block(msg.M("guard.changeable.locked", "node", n.Node, "path", place, "quoted", untrusted.Quote(place)))
 			}
 		}
 		return Pass(msg.M("guard.changeable.pass"))

@@ -11,7 +11,6 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
-	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/lists"
 )
@@ -207,10 +206,10 @@ func MismatchedCerts(n nodeops.NodeFacts) []nodeops.CertFacts {
 	}
 	urls := map[string][]string{"server": n.Env.ClientURLs(), "peer": n.Env.PeerURLs()}
 	bad := slices.DeleteFunc(slices.Clone(n.Certs), func(c nodeops.CertFacts) bool {
-		return c.Error != "" || diagnosis.CoversHost(c, m.New) || !slices.ContainsFunc(urls[c.Use], func(s string) bool {
+		return c.Error != "" || pki.CoversHost(c, m.New) || !slices.ContainsFunc(urls[c.Use], func(s string) bool {
 			u, err := url.Parse(s)
 			return err == nil && u.Scheme == "https" && u.Hostname() == m.Old
-		}) && (c.Use != "kube" || !diagnosis.CoversHost(c, m.Old))
+		}) && (c.Use != "kube" || !pki.CoversHost(c, m.Old))
 	})
 	return slices.CompactFunc(bad, func(a, b nodeops.CertFacts) bool { return a.Path == b.Path })
 }

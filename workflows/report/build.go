@@ -82,7 +82,7 @@ func (r *Report) judge(plan workflows.Opened, state engine.State, after Look) {
 	switch {
 	case state.Outcome == engine.OutcomeDone:
 		r.LookedAt = state.Step(verify.StepID).Ended
-		r.Summary.Proofs = workflows.Proofs(state.Values)
+		r.Summary.Proofs = verify.Read(state.Values)
 	case after.Known && plan.Undoes == "":
 		r.Summary.Proofs = plan.Judge(after.Facts, after.Verdict)
 	}
@@ -223,7 +223,7 @@ func (r *Report) todo(dir string, plan workflows.Opened, state engine.State, aft
 		return append(todo, later...)
 	}
 	rec, causes := after.Verdict.Recommended, workflows.OpenCauses(after.Facts, after.Verdict)
-	if workflows.ReplacesCluster(rec.Procedure) { // It replaces the data of their nodes too, so their advice comes before it.
+	if planning.Replaces(rec.Procedure) { // It replaces the data of their nodes too, so their advice comes before it.
 		say(causes...)
 		causes = nil
 	}

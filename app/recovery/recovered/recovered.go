@@ -17,7 +17,7 @@ import (
 	"github.com/novatui/novatui/app/recovery/replay"
 	"github.com/novatui/novatui/app/recovery/rollforward"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/data/ancestry"
 	"github.com/novatui/novatui/internal/scratch"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -27,7 +27,7 @@ type Request struct {
 	Paths []string
 	Out   string
 	// Restores are those that this machine has run.
-	Restores []etcdops.RestoreRecord
+	Restores []ancestry.Restore
 	// History counts from 1. With 0 it is chosen as in a rescue.
 	History               int
 	Until                 replay.Target
@@ -84,7 +84,7 @@ func Run(ctx context.Context, c output.Console, r Request) error {
 	return doc.writeResult(c, made)
 }
 
-func openFiles(ctx context.Context, c output.Console, dir string, paths []string, restores []etcdops.RestoreRecord) (*rollforward.Files, error) {
+func openFiles(ctx context.Context, c output.Console, dir string, paths []string, restores []ancestry.Restore) (*rollforward.Files, error) {
 	bar := c.NewProgressBar(c.T("recover.reading"))
 	bar.Update(0, 1)
 	files, err := rollforward.OpenFiles(ctx, dir, paths, restores, bar.Update)

@@ -21,9 +21,6 @@ import (
 // ErrNeedsSnapshot means that a log does not lead from an empty database to its cluster's data.
 var ErrNeedsSnapshot = errors.New("the log needs a snapshot")
 
-// MakeSnapshot turns a database into a snapshot.
-func MakeSnapshot(path string) error { return appendHash(path) }
-
 // RunFromBootstrap is Run without a snapshot, for a cluster that was never restored and still has its first entry.
 // Otherwise its error is ErrNeedsSnapshot.
 func RunFromBootstrap(ctx context.Context, h *lineage.History, progress func(done, total uint64), path string) (result Result, err error) {
@@ -67,7 +64,7 @@ func RunFromBootstrap(ctx context.Context, h *lineage.History, progress func(don
 	if err != nil {
 		return Result{}, fmt.Errorf("replaying from the first entry: %w", err)
 	}
-	return result, appendHash(path)
+	return result, MakeSnapshot(path)
 }
 
 // changeMembers keeps the members as an entry leaves them, in the form of their bucket.

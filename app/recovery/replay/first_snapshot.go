@@ -37,7 +37,7 @@ func MakeFirstSnapshot(ctx context.Context, h *lineage.History, progress func(do
 		return ErrNeedsSnapshot
 	})
 	if err == nil {
-		err = appendHash(path)
+		err = MakeSnapshot(path)
 	}
 	if err != nil {
 		return etcddb.Copy{}, fmt.Errorf("replaying the first write: %w", err)

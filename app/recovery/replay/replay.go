@@ -13,7 +13,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/data/ancestry"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
@@ -27,7 +27,7 @@ type Job struct {
 	// History, if set, is the only one of the WALs that Base may belong to.
 	History *lineage.History
 	// Restores are the cluster's, the oldest first. They prove which snapshot the log of a restored cluster continues.
-	Restores []etcdops.RestoreRecord
+	Restores []ancestry.Restore
 	// Until is zero for the end of the log.
 	Until Target
 	// Progress, if set, is called with the number of entries that are done.
@@ -83,7 +83,7 @@ func Run(ctx context.Context, job Job, path string) (Result, error) {
 	if result.History = p.history; job.Until.IsZero() {
 		result.Missing = p.log.End.Index - min(p.log.End.Index, p.last)
 	}
-	return result, appendHash(path)
+	return result, MakeSnapshot(path)
 }
 
 // Verify returns nil if the WALs continue the base, up to whichever point, and otherwise the refusal of Run. It may
@@ -149,7 +149,7 @@ func Copy(base etcddb.Copy, path string) error {
 	if err != nil {
 		return fmt.Errorf("copying the database: %w", err)
 	}
-	return appendHash(path)
+	return MakeSnapshot(path)
 }
 
 // pass is one walk over the entries after the snapshot, with a fresh copy of it at path.
@@ -224,8 +224,8 @@ func copyDatabase(from, to string) error {
 	return errors.Join(err, target.Close())
 }
 
-// appendHash turns a database into a snapshot.
-func appendHash(path string) error {
+// MakeSnapshot turns a database into a snapshot, by appending its hash.
+func MakeSnapshot(path string) error {
 	file, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		return err

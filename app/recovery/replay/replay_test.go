@@ -52,7 +52,7 @@ func makeSnapshot(t testing.TB, requests ...*pb.InternalRaftRequest) etcddb.Copy
 		schema.UnsafeUpdateConsistentIndex(tx, uint64(len(requests)), 1)
 		return nil
 	}))
-	check(t, appendHash(path))
+	check(t, MakeSnapshot(path))
 	return etcddb.Read(path)
 }
 

@@ -14,7 +14,7 @@ import (
 	"go.etcd.io/etcd/server/v3/storage/mvcc"
 	"go.etcd.io/etcd/server/v3/storage/schema"
 
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/data/ancestry"
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/internal/ctxio"
 )
@@ -48,7 +48,7 @@ func (p pass) fitRestored(ctx context.Context, unwritten bool) (fitted pass, pro
 	return p, proved, err
 }
 
-func (p pass) fitRecorded(ctx context.Context, r etcdops.RestoreRecord, unwritten bool) (fitted pass, proved bool, err error) {
+func (p pass) fitRecorded(ctx context.Context, r ancestry.Restore, unwritten bool) (fitted pass, proved bool, err error) {
 	// Without a put, only deletions have taken revisions, as when leases expire.
 	since := p.Base.Revision - r.Source.Revision - r.Bump
 	if unwritten && p.history.HasMemberOf(p.Base) && since >= 0 && uint64(since) <= p.Base.Applied {

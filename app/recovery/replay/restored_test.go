@@ -21,7 +21,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/data/ancestry"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
@@ -31,7 +31,7 @@ import (
 // restoredMember is a cluster of one member that etcdutl has restored, and that has then served some requests.
 type restoredMember struct {
 	wal    *raftlog.WAL
-	record etcdops.RestoreRecord
+	record ancestry.Restore
 	// backup is from before its first write, and final what its keys were at the end.
 	backup etcddb.Copy
 	final  string
@@ -56,7 +56,7 @@ func restoreMember(t *testing.T, source etcddb.Copy, bump int64, serve func(*sto
 		Name: "a", PeerURLs: []string{peer}, InitialCluster: "a=" + peer, InitialClusterToken: token,
 	}))
 	db, backup := filepath.Join(dir, "member/snap/db"), filepath.Join(t.TempDir(), "backup.db")
-	check(t, errors.Join(copyDatabase(db, backup), appendHash(backup)))
+	check(t, errors.Join(copyDatabase(db, backup), MakeSnapshot(backup)))
 	var requests []*pb.InternalRaftRequest
 	check(t, withStore(db, func(s *store) error {
 		requests = serve(s)
@@ -79,9 +79,9 @@ func restoreMember(t *testing.T, source etcddb.Copy, bump int64, serve func(*sto
 	check(t, err)
 	sum, err := hashFile(t.Context(), source.Path)
 	check(t, err)
-	m.backup, m.record = etcddb.Read(backup), etcdops.RestoreRecord{
+	m.backup, m.record = etcddb.Read(backup), ancestry.Restore{
 		StartedBy: started.Add(time.Second), Founded: []string{etcdconf.FounderID([]string{peer}, token)},
-		Source: etcdops.RestoredSource{Revision: source.Revision}, SourceSHA256: sum, Bump: bump,
+		Source: ancestry.Source{Revision: source.Revision}, SourceSHA256: sum, Bump: bump,
 	}
 	return m
 }
@@ -141,7 +141,7 @@ func TestTheLogAfterARestoreContinuesOnlyItsSource(t *testing.T) {
 		check(t, withStore(filepath.Join(t.TempDir(), "db"), func(s *store) error { before = serveKubernetes(t, random, 50)(s); return nil }))
 		source, bump := makeSnapshot(t, before[:40]...), []int64{0, 1e9, 2_215_000_370_000}[seed%3]
 		m := restoreMember(t, source, bump, serveKubernetes(t, random, 30))
-		for _, restores := range [][]etcdops.RestoreRecord{{m.record}, nil} {
+		for _, restores := range [][]ancestry.Restore{{m.record}, nil} {
 			job := Job{WALs: []*raftlog.WAL{m.wal}, Restores: restores}
 			for name, base := range map[string]etcddb.Copy{"source": source, "first backup": m.backup} {
 				job.Base = base
@@ -169,16 +169,16 @@ func TestPlainWritesNeedTheRecordOfTheRestore(t *testing.T) {
 	earlier.StartedBy = earlier.StartedBy.Add(-time.Minute)
 	for name, c := range map[string]struct {
 		base     etcddb.Copy
-		restores []etcdops.RestoreRecord
+		restores []ancestry.Restore
 		proved   bool
 	}{
-		"the source":                          {source, []etcdops.RestoreRecord{m.record}, true},
-		"the first backup":                    {m.backup, []etcdops.RestoreRecord{m.record}, true},
-		"other data at the source's revision": {twin, []etcdops.RestoreRecord{m.record}, false},
-		"a backup after another restore":      {restoreMember(t, twin, 2e9, servePuts).backup, []etcdops.RestoreRecord{m.record}, false},
+		"the source":                          {source, []ancestry.Restore{m.record}, true},
+		"the first backup":                    {m.backup, []ancestry.Restore{m.record}, true},
+		"other data at the source's revision": {twin, []ancestry.Restore{m.record}, false},
+		"a backup after another restore":      {restoreMember(t, twin, 2e9, servePuts).backup, []ancestry.Restore{m.record}, false},
 		"no record":                           {source, nil, false},
 		"no record of the backup":             {m.backup, nil, false},
-		"a later restore with the same IDs":   {source, []etcdops.RestoreRecord{earlier}, false},
+		"a later restore with the same IDs":   {source, []ancestry.Restore{earlier}, false},
 	} {
 		got := replayKeys(t, Job{Base: c.base, WALs: []*raftlog.WAL{m.wal}, Restores: c.restores})
 		if c.proved && got != m.final || !c.proved && !strings.HasPrefix(got, "replay.") {
@@ -193,7 +193,7 @@ func TestAPointInTimeOnEitherSideOfARestore(t *testing.T) {
 	m := restoreMember(t, source, 1e9, servePuts)
 	both := []*raftlog.WAL{writeWAL(t, 1, 1, before...), m.wal}
 	for until, want := range map[int64]string{0: "1000000006", 4: "4", 1e9 + 3: "1000000003", 1e9 + 4: "1000000004", 2: "replay.revision-before"} {
-		if got := describe(t, Job{Base: source, WALs: slices.Clone(both), Restores: []etcdops.RestoreRecord{m.record}, Until: Target{Revision: until}}); got != want {
+		if got := describe(t, Job{Base: source, WALs: slices.Clone(both), Restores: []ancestry.Restore{m.record}, Until: Target{Revision: until}}); got != want {
 			t.Errorf("until %d: got %s, want %s", until, got, want)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/app/recovery/rescue"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/data/ancestry"
 	"github.com/novatui/novatui/etcdops/data/collected"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
@@ -56,12 +57,12 @@ type Files struct {
 	wals []*raftlog.WAL
 	dir  string
 	// restores are the records of the runs that may have restored the cluster.
-	restores []etcdops.RestoreRecord
+	restores []ancestry.Restore
 }
 
 // OpenFiles reads the data under some paths. dir is a private directory for the work files, which the caller removes.
 // restores may be of any cluster. progress counts bytes.
-func OpenFiles(ctx context.Context, dir string, paths []string, restores []etcdops.RestoreRecord, progress func(done, total uint64)) (*Files, error) {
+func OpenFiles(ctx context.Context, dir string, paths []string, restores []ancestry.Restore, progress func(done, total uint64)) (*Files, error) {
 	set, err := collected.Open(ctx, dir, paths)
 	if err != nil {
 		return nil, err
@@ -109,7 +110,7 @@ func (f *Files) addDatabase(ctx context.Context, in *Input, d collected.DataDir,
 	suspect := d.Database.Partial
 	if len(d.WALs) == 0 && d.Database.Size%sector == sha256.Size {
 		x, err := etcddb.Inspect(ctx, f.dir, d.Database.Path)
-		isRestored := slices.ContainsFunc(f.restores, func(r etcdops.RestoreRecord) bool { return r.SourceSHA256 == x.ContentSHA256 })
+		isRestored := slices.ContainsFunc(f.restores, func(r ancestry.Restore) bool { return r.SourceSHA256 == x.ContentSHA256 })
 		switch {
 		case err != nil || x.Hash != etcddb.HashOK || x.Condition != etcddb.Whole:
 			suspect = true

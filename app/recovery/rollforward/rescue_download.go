@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/app/recovery/rescue"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/data/ancestry"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
@@ -88,7 +89,7 @@ func (j *rescueJob) fetchOlderSnapshots(ctx context.Context) iter.Seq[etcddb.Cop
 			base, err := j.from.readListed(ctx, s)
 			// Without an index, an earlier rescue has made it. It may not be exact, so it counts only if it was restored.
 			if source.Path = base.Path; err == nil && base.Applied > 0 {
-				source.Fork, _ = etcdops.FindFork(j.Facts.Copies.Restores, j.current.ListMembers(), s.MemberIDs)
+				source.Fork, _ = ancestry.FindFork(j.Facts.Copies.Restores, j.current.ListMembers(), s.MemberIDs)
 				err = j.files.AddSnapshot(source)
 			}
 			if err != nil {
@@ -147,7 +148,7 @@ func (n nodeSource) readListed(ctx context.Context, s nodeops.Snapshot) (base et
 	if err != nil {
 		return base, err
 	}
-	isRestored := slices.ContainsFunc(n.facts.Copies.Restores, func(r etcdops.RestoreRecord) bool { return r.SourceSHA256 == inspected.ContentSHA256 })
+	isRestored := slices.ContainsFunc(n.facts.Copies.Restores, func(r ancestry.Restore) bool { return r.SourceSHA256 == inspected.ContentSHA256 })
 	if inspected.Hash != etcddb.HashOK && !isRestored { // A member's database that was restored has none.
 		return base, errors.New("its checksum is missing or wrong")
 	}

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/data/ancestry"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
 )
@@ -46,7 +47,7 @@ func (h *History) BeginsWithRestore() bool {
 
 // FindRestore returns the record of the restore that has written the log's first entries. A restore by hand gets the
 // same member IDs if it takes the token from the config, so the members must also have started during the run.
-func (h *History) FindRestore(restores []etcdops.RestoreRecord) (record etcdops.RestoreRecord, found bool) {
+func (h *History) FindRestore(restores []ancestry.Restore) (record ancestry.Restore, found bool) {
 	members := h.ListMembers()
 	for _, r := range slices.Backward(restores) {
 		startedInTime := slices.ContainsFunc(h.WALs, func(w *raftlog.WAL) bool {
@@ -62,12 +63,12 @@ func (h *History) FindRestore(restores []etcdops.RestoreRecord) (record etcdops.
 // HasLeftBehind reports whether a snapshot is of other members than the history's, whose later writes the cluster has
 // given up: by a rollback, or by a restore of earlier data. Without a record, it shows in that the history's members
 // have started again since the snapshot was taken.
-func (h *History) HasLeftBehind(snapshot etcddb.Copy, restores []etcdops.RestoreRecord) bool {
+func (h *History) HasLeftBehind(snapshot etcddb.Copy, restores []ancestry.Restore) bool {
 	members, theirs := h.ListMembers(), snapshot.ListMemberIDs()
 	if len(theirs) == 0 || etcdops.ShareMember(members, theirs) {
 		return false
 	}
-	_, isAncestor := etcdops.FindFork(restores, members, theirs)
+	_, isAncestor := ancestry.FindFork(restores, members, theirs)
 	taken := snapshot.Kubernetes.AsOf
 	return isAncestor || etcdops.WasRolledBack(restores, theirs) || !taken.IsZero() && h.findStarted().IsAfter(raftlog.NewStamp(taken))
 }

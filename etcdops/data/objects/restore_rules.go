@@ -130,14 +130,6 @@ func (s Stored) Rank() int {
 	return slices.Index(creationOrder, "*")
 }
 
-// Turn is Rank in three stages: 0 for a namespace, 1 for what pods need, 2 for workloads and what follows them.
-func (s Stored) Turn() int {
-	if s.Rank() >= slices.Index(creationOrder, "Pod") {
-		return 2
-	}
-	return min(s.Rank(), 1)
-}
-
 // Disk is the persistent volume that a claim is bound to, whose data is not in etcd; empty for other objects.
 func (s Stored) Disk() string {
 	if s.BuiltinKind() != "PersistentVolumeClaim" {

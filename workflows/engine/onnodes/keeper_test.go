@@ -205,8 +205,8 @@ func TestLeaseNeedsAMajority(t *testing.T) {
 // freeKeeper answers that the lease is free instead of taking it. No node does that, but a LeaseKeeper may.
 type freeKeeper struct{ engine.LeaseKeeper }
 
-func (freeKeeper) Take(context.Context, string, string, []byte, string) (engine.LeaseSeen, error) {
-	return engine.LeaseSeen{}, nil
+func (freeKeeper) Take(context.Context, string, string, []byte, string) (onnodes.LeaseSeen, error) {
+	return onnodes.LeaseSeen{}, nil
 }
 
 func TestFreeLeaseIsNoConflict(t *testing.T) {
