@@ -43,3 +43,15 @@ func OnlyLocal(s string) bool {
 		return host == "localhost" || err == nil && (ip.IsLoopback() || ip.IsUnspecified())
 	})
 }
+
+// FirstHost returns the host of the first URL, or "".
+func FirstHost(urls ...string) string {
+	if len(urls) == 0 {
+		return ""
+	}
+	u, err := url.Parse(urls[0])
+	if err != nil {
+		return ""
+	}
+	return u.Hostname()
+}

@@ -2,7 +2,6 @@ package diagnosis
 
 import (
 	"net"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -85,7 +84,7 @@ func lacksJoinOption(d distro.Facts, layout *distro.Layout) bool {
 // address that a server picks by itself is only inferred, so it counts only if the old one is gone or no longer in use.
 func checkAddressChange(causes *causeBuilder, c *nodeCase, layout *distro.Layout) {
 	n := c.facts
-	known, started, next := hostOf(c.member.PeerURLs), hostOf(n.Env.PeerURLs()), layout.ConfiguredIP(n.Distro)
+	known, started, next := etcdops.FirstHost(c.member.PeerURLs...), etcdops.FirstHost(n.Env.PeerURLs()...), layout.ConfiguredIP(n.Distro)
 	switch move, _ := n.Moved(); {
 	case known == "" || !n.HasLog():
 		return
@@ -104,17 +103,6 @@ func checkAddressChange(causes *causeBuilder, c *nodeCase, layout *distro.Layout
 	causes.removeOn(n.Node, addressAbsent, "cert-bad")
 	causes.addOwnFact(c, causeAddressChanged, "", etcdops.Certain, "env", known+" → "+next,
 		msg.M("evidence.peer-url", "member", c.memberName(), "url", c.member.PeerURLs[0], "address", next))
-}
-
-func hostOf(urls []string) string {
-	if len(urls) == 0 {
-		return ""
-	}
-	u, err := url.Parse(urls[0])
-	if err != nil {
-		return ""
-	}
-	return u.Hostname()
 }
 
 // checkStaleMember reports a listed member that has the server's name, but is not the one that the server runs.

@@ -2,7 +2,6 @@ package diagnosis
 
 import (
 	"net/netip"
-	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // FromLog is the source of a member that only the log of another one names; the other
@@ -107,15 +107,7 @@ func sameMachine(a, b string) bool {
 }
 
 // hostsOf are the hosts of some URLs, each once.
-func hostsOf(urls []string) []string {
-	var hosts []string
-	for _, s := range urls {
-		if u, err := url.Parse(s); err == nil && u.Hostname() != "" && !slices.Contains(hosts, u.Hostname()) {
-			hosts = append(hosts, u.Hostname())
-		}
-	}
-	return hosts
-}
+func hostsOf(urls []string) []string { return lists.AppendNew(nil, etcdops.HostsOf(urls)...) }
 
 // whoseSettings is the node whose settings name a member.
 func whoseSettings(nodes []nodeops.NodeFacts, member string) string {

@@ -78,7 +78,7 @@ func (d *Plan) Finish() (engine.Plan, error) {
 		return refused, nil
 	}
 	if errors.Is(d.Planner.Err(), nodeops.ErrToolMissing) {
-		refused.Guards = append(refused.Guards, engine.Finding{ID: "tools", Title: stepkit.GuardTitle("tools"), Result: engine.Block, Reason: query.ExplainToolError(d.Planner.Err())})
+		refused.Guards = append(refused.Guards, engine.Finding{ID: "tools", Title: stepkit.GuardTitle("tools"), Result: engine.Block, Reason: nodeops.ExplainError(d.Planner.Err())})
 		return refused, nil
 	}
 	if d.Planner.Err() != nil {

@@ -212,7 +212,7 @@ func RequireRestoreTool(all []string) Rule {
 		for _, node := range all {
 			n, _ := f.NodeByName(node)
 			if _, err := n.Versions.SnapshotTool(); err != nil {
-				return Block(msg.M("guard.tools.block", "node", node, "why", query.ExplainToolError(err)))
+				return Block(msg.M("guard.tools.block", "node", node, "why", nodeops.ExplainError(err)))
 			}
 		}
 		return Pass(msg.M("guard.tools.pass"))

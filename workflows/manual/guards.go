@@ -223,7 +223,7 @@ func (p Planner) explainNoJoin(s, seed server) msg.Msg {
 	}
 	own, wanted := s.Distro.EffectiveTokenHash(), seed.Distro.EffectiveTokenHash()
 	hidesDropIn := option.Origin == distro.OriginConfig && path.Dir(option.File) == path.Dir(locateDropIn(s)) && path.Base(option.File) > dropInName
-	uneditable := option.Origin == distro.OriginFlag && (parseHost(option.Value) == "" || strings.Contains(option.Value, "|") || !path.IsAbs(option.File))
+	uneditable := option.Origin == distro.OriginFlag && (etcdops.FirstHost(option.Value) == "" || strings.Contains(option.Value, "|") || !path.IsAbs(option.File))
 	switch {
 	case own == "" && !hasOwnToken(s), own != "" && wanted != "" && own != wanted:
 		return msg.M("guard.join-config.token", "node", s.Node, "seed", seed.Node, "config", s.Distro.ConfigFile)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
 )
 
@@ -45,7 +46,7 @@ func (k k0s) clearCredentials(s server, newCluster bool) chain {
 }
 
 func (k0s) removeMember(helper, s server) string {
-	return run(formatK0s(helper, "etcd", "leave", "--peer-address="+parseHost(s.member.PeerURLs...))...)
+	return run(formatK0s(helper, "etcd", "leave", "--peer-address="+etcdops.FirstHost(s.member.PeerURLs...))...)
 }
 
 // reset leaves the node's own config in force: the archive's may be that of another controller.

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
 	"github.com/novatui/novatui/etcdops/nodeops"
@@ -103,13 +104,13 @@ func (p Planner) IsReaddress() bool {
 		return false
 	}
 	n := p.in.Node(all[0])
-	return n.HasLog() && n.Distro.NodeIP != "" && parseHost(p.in.Facts.Members[0].PeerURLs...) != n.Distro.NodeIP
+	return n.HasLog() && n.Distro.NodeIP != "" && etcdops.FirstHost(p.in.Facts.Members[0].PeerURLs...) != n.Distro.NodeIP
 }
 
 // MovesMember reports whether a server that gets a new member has another address than its old one.
 func (p Planner) MovesMember() bool {
 	return slices.ContainsFunc(p.newServers(p.in.Targets()), func(s server) bool {
-		old := parseHost(s.member.PeerURLs...)
+		old := etcdops.FirstHost(s.member.PeerURLs...)
 		return old != "" && s.Distro.NodeIP != "" && old != s.Distro.NodeIP
 	})
 }
@@ -119,8 +120,8 @@ func (p Planner) MovesMember() bool {
 // never finish starting (k3s-io/k3s, pkg/etcd/etcd.go: Test), but k0s does.
 func (p Planner) HasLeftAddress(node string) bool {
 	s := p.newServer(node)
-	started := parseHost(s.Env.PeerURLs()...)
-	return p.MovesMember() && (!s.Service.Running() || started != "" && started != parseHost(s.member.PeerURLs...))
+	started := etcdops.FirstHost(s.Env.PeerURLs()...)
+	return p.MovesMember() && (!s.Service.Running() || started != "" && started != etcdops.FirstHost(s.member.PeerURLs...))
 }
 
 // ChooseSeed returns the node whose cluster the others join, or "" if there is none.
@@ -150,7 +151,7 @@ func (p Planner) chooseRejoinSeed() string {
 		func(n nodeops.NodeFacts) bool { return n.Service.Running() },
 		func(n nodeops.NodeFacts) bool { return n.Readyz.OK },
 		func(n nodeops.NodeFacts) bool {
-			return parseHost(p.in.Node(nodes[0]).Distro.Value(p.layout.JoinOption)) == n.Distro.NodeIP
+			return etcdops.FirstHost(p.in.Node(nodes[0]).Distro.Value(p.layout.JoinOption)) == n.Distro.NodeIP
 		},
 	} {
 		if preferred := slices.DeleteFunc(slices.Clone(candidates), func(node string) bool { return !prefer(p.in.Node(node)) }); len(preferred) > 0 {

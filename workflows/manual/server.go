@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"net"
 	"net/netip"
-	"net/url"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
 	"github.com/novatui/novatui/etcdops/nodeops"
@@ -53,9 +53,9 @@ func (s server) peerAddress() string { return formatPeer(s.Distro.NodeIP) }
 
 // listObservedAddresses returns the server's address in the member list, and the one that etcd was last started with.
 func (s server) listObservedAddresses() []string {
-	hosts := []string{parseHost(s.member.PeerURLs...)}
+	hosts := []string{etcdops.FirstHost(s.member.PeerURLs...)}
 	if s.Env.Exists { // Without etcd's generated config, Env may only repeat NodeIP.
-		hosts = append(hosts, parseHost(s.Env.PeerURLs()...))
+		hosts = append(hosts, etcdops.FirstHost(s.Env.PeerURLs()...))
 	}
 	for i, host := range hosts { // K3s passes node-ip on as it is spelled.
 		if ip, err := netip.ParseAddr(host); err == nil {
@@ -79,18 +79,6 @@ func (s server) listInterfaceAddresses() (addresses []string) {
 
 func formatPeer(host string) string { return net.JoinHostPort(host, peerPort) }
 
-// parseHost returns the host of the first URL, or "".
-func parseHost(urls ...string) string {
-	if len(urls) == 0 {
-		return ""
-	}
-	u, err := url.Parse(urls[0])
-	if err != nil {
-		return ""
-	}
-	return u.Hostname()
-}
-
 // findMember returns a node's entry in a member list. After a change of address only its name leads to it: the node's
 // name, which K3s and RKE2 follow with eight hexadecimal digits.
 func findMember(members []nodeops.Member, n nodeops.NodeFacts) nodeops.Member {
@@ -98,7 +86,7 @@ func findMember(members []nodeops.Member, n nodeops.NodeFacts) nodeops.Member {
 	i := slices.IndexFunc(members, func(m nodeops.Member) bool { return m.Node == n.Node })
 	if i < 0 && n.Distro.NodeName != "" {
 		i = slices.IndexFunc(members, func(m nodeops.Member) bool {
-			return m.Node == "" && (name.MatchString(m.Name) || m.Unstarted() && parseHost(m.PeerURLs...) == n.Distro.NodeIP)
+			return m.Node == "" && (name.MatchString(m.Name) || m.Unstarted() && etcdops.FirstHost(m.PeerURLs...) == n.Distro.NodeIP)
 		})
 	}
 	if i < 0 {

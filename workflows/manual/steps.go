@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/etcdops/distro/runbook"
 	"github.com/novatui/novatui/etcdops/nodeops"
@@ -80,7 +81,7 @@ func (p Planner) listPeers(s server) []string {
 		peers = append(peers, other.peerAddress())
 	}
 	for _, m := range p.in.Facts.Members {
-		if host := parseHost(m.PeerURLs...); host != "" && m.ID != s.member.ID {
+		if host := etcdops.FirstHost(m.PeerURLs...); host != "" && m.ID != s.member.ID {
 			peers = append(peers, formatPeer(host))
 		}
 	}

@@ -2,7 +2,6 @@
 package query
 
 import (
-	"errors"
 	"net/url"
 	"slices"
 	"strings"
@@ -127,15 +126,6 @@ func FindNodeWithoutKey(f etcdops.Facts, p nodeops.Pair) string {
 		}
 	}
 	return ""
-}
-
-// ExplainToolError is why a tool cannot be used, in a sentence.
-func ExplainToolError(err error) msg.Msg {
-	var said msg.Error
-	if errors.As(err, &said) {
-		return said.Msg
-	}
-	return msg.Raw(err.Error())
 }
 
 // FindFile returns the listed data that is a file on a node.

@@ -44,7 +44,7 @@ type Violation struct {
 }
 
 // IsCA reports whether a file holds the certificates of CAs.
-func IsCA(c nodeops.CertFacts) bool { return c.Use == "ca" || strings.HasSuffix(c.Use, "-ca") }
+func IsCA(c nodeops.CertFacts) bool { return nodeops.IsCA(c.Use) }
 
 // OfMember reports whether etcd itself shows a certificate, to clients or to other members, or trusts by it. The others
 // are those with which etcd is asked.

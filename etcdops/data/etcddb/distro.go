@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"k8s.io/apimachinery/pkg/util/version"
 
+	"github.com/novatui/novatui/etcdops/data/raftlog"
 	"github.com/novatui/novatui/internal/text/untrusted"
 )
 
@@ -118,24 +119,7 @@ func readKubeletVersion(node []byte) []byte {
 		return nil
 	}
 	for _, field := range []protowire.Number{raw, status, nodeInfo, kubeletVersion} {
-		message = findBytesField(message, field)
+		message = raftlog.FindField(message, field)
 	}
 	return message
-}
-
-// findBytesField returns the content of a length-delimited field of a protobuf message, or nil.
-func findBytesField(message []byte, want protowire.Number) []byte {
-	for len(message) > 0 {
-		field, kind, size := protowire.ConsumeField(message)
-		if size < 0 {
-			return nil
-		}
-		if field == want && kind == protowire.BytesType {
-			_, _, tag := protowire.ConsumeTag(message)
-			content, _ := protowire.ConsumeBytes(message[tag:])
-			return content
-		}
-		message = message[size:]
-	}
-	return nil
 }

@@ -108,8 +108,8 @@ func (s *scanner) noteContent(entry *raftpb.Entry) {
 
 func (s *scanner) noteRequest(data []byte) {
 	if isV2Request(data) {
-		if s.noteID(data); string(findField(data, v2PathField)) == "/0/version" {
-			s.noteVersion(findField(data, v2ValueField))
+		if s.noteID(data); string(FindField(data, v2PathField)) == "/0/version" {
+			s.noteVersion(FindField(data, v2ValueField))
 		}
 		return
 	}
@@ -122,7 +122,7 @@ func (s *scanner) noteRequest(data []byte) {
 		case number == putField || number == deleteField || number == txnField:
 			s.HasWrites = true
 		case number == versionField:
-			s.noteVersion(findField(findField(data, versionField), 1))
+			s.noteVersion(FindField(FindField(data, versionField), 1))
 		case number == headerField && kind == protowire.BytesType:
 			header, _ := protowire.ConsumeBytes(data[protowire.SizeTag(number):n])
 			s.noteID(header)

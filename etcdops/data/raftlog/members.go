@@ -188,10 +188,10 @@ const (
 func (l memberList) applyAttributes(request []byte) {
 	var published Member
 	if isV2Request(request) {
-		id, _ := strings.CutSuffix(strings.TrimPrefix(string(findField(request, v2PathField)), "/0/members/"), "/attributes")
-		_ = json.Unmarshal(findField(request, v2ValueField), &published) // Any other request has no member's ID.
+		id, _ := strings.CutSuffix(strings.TrimPrefix(string(FindField(request, v2PathField)), "/0/members/"), "/attributes")
+		_ = json.Unmarshal(FindField(request, v2ValueField), &published) // Any other request has no member's ID.
 		published.ID, _ = strconv.ParseUint(id, 16, 64)
-	} else if r := new(pb.InternalRaftRequest); findField(request, attributesField) != nil && proto.Unmarshal(request, r) == nil {
+	} else if r := new(pb.InternalRaftRequest); FindField(request, attributesField) != nil && proto.Unmarshal(request, r) == nil {
 		attributes := r.GetClusterMemberAttrSet().GetMemberAttributes()
 		published = Member{ID: r.GetClusterMemberAttrSet().GetMember_ID(), Name: attributes.GetName(), ClientURLs: attributes.GetClientUrls()}
 	}
@@ -201,8 +201,8 @@ func (l memberList) applyAttributes(request []byte) {
 	}
 }
 
-// findField returns the bytes of a message's field, or nil.
-func findField(message []byte, wanted protowire.Number) []byte {
+// FindField returns the content of a length-delimited field of a protobuf message, or nil.
+func FindField(message []byte, wanted protowire.Number) []byte {
 	for len(message) > 0 {
 		number, kind, n := protowire.ConsumeField(message)
 		if n < 0 {
