@@ -105,8 +105,7 @@ func Build(r Request, selected etcddb.Selected) (Plan, error) {
 }
 
 func reason(err error) msg.Msg {
-	var translated msg.Error
-	if errors.As(err, &translated) {
+	if translated, ok := errors.AsType[msg.Error](err); ok {
 		return translated.Msg
 	}
 	return msg.M("undelete.unreadable", "why", err.Error())

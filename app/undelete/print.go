@@ -106,8 +106,7 @@ func LoadEach(ctx context.Context, keys *keyring.Keyring, from session.Source, r
 // buildOrRefuse is Build with a refusal marked as wrong usage.
 func buildOrRefuse(r Request, selected etcddb.Selected) (Plan, error) {
 	plan, err := Build(r, selected)
-	var refused *Error
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*Error](err); ok {
 		return plan, clierr.Usage(refused.What, refused.Hint)
 	}
 	return plan, err

@@ -62,8 +62,7 @@ func (f *clusterFinder) named() (inventory.Cluster, error) {
 		f.term.printWrapped("others.here", "node", f.origin.Nodes)
 		return inventory.FromNodes(f.origin.Nodes)
 	}
-	var nothing *inventory.FindError
-	if errors.As(err, &nothing) {
+	if _, ok := errors.AsType[*inventory.FindError](err); ok {
 		hint := msg.M("cmd.hint.no-cluster")
 		if known := f.knownRuns(); known != "" {
 			hint = msg.Raw(f.term.msgs().S(hint) + "\n" + known)

@@ -115,8 +115,7 @@ func (s *nodeShell) Run() (err error) {
 
 // checkShellExit returns an error only if ssh itself has failed, with 255, or the shell has not started.
 func checkShellExit(err error) error {
-	var exit *exec.ExitError
-	if errors.As(err, &exit) && exit.ExitCode() != 255 {
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() != 255 {
 		return nil // the status of the last command, as a shell ends
 	}
 	if err != nil {

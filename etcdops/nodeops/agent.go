@@ -117,8 +117,7 @@ func (h Host) Fitting(own OwnProgram) (ProgramFacts, error) {
 
 // AsProgramError makes err match ErrNoProgram if it holds a message for the operator (msg.Error).
 func AsProgramError(err error) error {
-	var said msg.Error
-	if errors.As(err, &said) {
+	if said, ok := errors.AsType[msg.Error](err); ok {
 		return programError{said}
 	}
 	return fmt.Errorf("finding the agent: %w", err)

@@ -84,8 +84,7 @@ func (h Snapshots) InspectSnapshot(ctx context.Context, conn remote.Conn, file, 
 	if !s.Archive {
 		s.SHA256, s.SizeBytes = s.ContentSHA256, s.ContentBytes
 	}
-	var failed *remote.ExitError
-	if errors.As(err, &failed) {
+	if _, ok := errors.AsType[*remote.ExitError](err); ok {
 		s.Error = remote.Clean(err.Error())
 		return s, nil
 	}

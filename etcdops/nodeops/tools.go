@@ -43,8 +43,7 @@ type OwnTool struct {
 
 // ExplainError converts an error to a message.
 func ExplainError(err error) msg.Msg {
-	var said msg.Error
-	if errors.As(err, &said) {
+	if said, ok := errors.AsType[msg.Error](err); ok {
 		return said.Msg
 	}
 	return msg.Raw(err.Error())

@@ -54,8 +54,7 @@ func (e *StatusError) Error() string {
 
 // StatusOf returns the HTTP status of a StatusError, and 0 for any other error.
 func StatusOf(err error) int {
-	var status *StatusError
-	if errors.As(err, &status) {
+	if status, ok := errors.AsType[*StatusError](err); ok {
 		return status.Status
 	}
 	return 0
@@ -207,8 +206,7 @@ func (c *Client) readErrors(body io.Reader) string {
 
 // wrap names the request. The cause may quote the server, so its text is cleaned.
 func (c *Client) wrap(method, path string, err error) error {
-	var withURL *url.Error
-	if errors.As(err, &withURL) {
+	if withURL, ok := errors.AsType[*url.Error](err); ok {
 		err = withURL.Err
 	}
 	text := fmt.Sprintf("StarVault on %s: %s %s: %v", c.Node(), method, path, err)

@@ -158,8 +158,7 @@ func redactShares(err error, shares []Secret) error {
 		}
 		return text
 	}
-	var status *StatusError
-	if errors.As(err, &status) {
+	if status, ok := errors.AsType[*StatusError](err); ok {
 		status.Text = hide(status.Text)
 	}
 	return cleanError{text: hide(err.Error()), cause: err}

@@ -55,8 +55,7 @@ func VerifyChain(certs, authorities []*x509.Certificate) bool {
 	_, err := leaf.Verify(x509.VerifyOptions{
 		Roots: roots, Intermediates: between, CurrentTime: at, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny},
 	})
-	var invalid x509.CertificateInvalidError
-	if errors.As(err, &invalid) && invalid.Reason == x509.Expired {
+	if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok && invalid.Reason == x509.Expired {
 		// The CA may have signed the leaf even though it is not valid in the middle of the leaf's lifetime.
 		for _, ca := range authorities {
 			if leaf.CheckSignatureFrom(ca) == nil {

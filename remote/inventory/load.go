@@ -138,8 +138,7 @@ func read(path string) ([]byte, *Stranger, error) {
 // reason is an error of the file system without the path, which the problem
 // already names.
 func reason(err error) string {
-	var pathErr *fs.PathError
-	if errors.As(err, &pathErr) {
+	if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
 		return pathErr.Err.Error()
 	}
 	return err.Error()

@@ -272,8 +272,7 @@ func (a *attempt) explain(ctx context.Context, err error) error {
 	}
 	named.Phase = phase
 	cause := context.Cause(ctx)
-	var late *phaseTimeout
-	if errors.As(cause, &late) {
+	if late, ok := errors.AsType[*phaseTimeout](cause); ok {
 		named.Phase = late.phase
 		text := msg.M("ssh.timeout", "seconds", seconds(late.limit), "phase", phaseName(late.phase))
 		if a.hop != "" {

@@ -122,8 +122,7 @@ func (k *hostKeys) check(_ string, addr net.Addr, key xssh.PublicKey) error {
 	}
 	err := k.decide(addr, key)
 	if err != nil {
-		var e *Error
-		if errors.As(err, &e) {
+		if e, ok := errors.AsType[*Error](err); ok {
 			k.err = e
 		}
 		return err

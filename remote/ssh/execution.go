@@ -270,8 +270,7 @@ func (x *execution) feed() {
 
 func (x *execution) copyInput() {
 	_, err := io.Copy(x.ch, readOnly{x.s.Stdin})
-	var failed *readError
-	if errors.As(err, &failed) {
+	if failed, ok := errors.AsType[*readError](err); ok {
 		// The command must not take what it got for all there is.
 		x.broken <- failed
 		return

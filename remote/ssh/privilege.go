@@ -30,12 +30,10 @@ func (c *Conn) findPrivilege(ctx context.Context, began time.Time) error {
 	}
 	r, err := c.runScript(ctx, c.mark.before(script), c.opts.Timeouts.Privilege, probeOutput, remote.Streams{})
 	if err != nil {
-		var shell *shellError
-		if errors.As(err, &shell) {
+		if shell, ok := errors.AsType[*shellError](err); ok {
 			return c.noShell(ctx, shell)
 		}
-		var words *mutter
-		if errors.As(err, &words) && ctx.Err() == nil {
+		if words, ok := errors.AsType[*mutter](err); ok && ctx.Err() == nil {
 			return c.noPrivilege(msg.M("ssh.no-commands", "user", c.host.user, "said", oneLine(words.said)), err)
 		}
 		if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
@@ -239,8 +237,7 @@ func isShell(err error) bool {
 // cause takes the sentinel of a command off an error, so that the error of a
 // connection matches one sentinel only.
 func cause(err error) error {
-	var e *Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*Error](err); ok {
 		return e.Err
 	}
 	return err

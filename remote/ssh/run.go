@@ -119,8 +119,7 @@ func (c *Conn) openSession(ctx context.Context, timeout time.Duration, bulk bool
 		if err == nil {
 			return ch, reqs, release, nil
 		}
-		var refused *xssh.OpenChannelError
-		if !errors.As(err, &refused) {
+		if _, ok := errors.AsType[*xssh.OpenChannelError](err); !ok {
 			// Either the connection is over, or an open that nobody answered
 			// holds its place until somebody does.
 			return nil, nil, nil, c.sessionError(caller, err)

@@ -116,8 +116,7 @@ func (c *Connect) rows() [][]cell {
 
 // kind sorts a connection's error into the kinds that have words and advice.
 func kind(err error) string {
-	var known *backend.ConnectError
-	if errors.As(err, &known) {
+	if known, ok := errors.AsType[*backend.ConnectError](err); ok {
 		if k := errWords(known.Kind); k != "other" {
 			return k
 		}

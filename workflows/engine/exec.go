@@ -39,8 +39,7 @@ func (x *Exec) Run(ctx context.Context, node string, c remote.Command) (remote.R
 		return res, err
 	}
 	if err := res.Check(node, filled); err != nil {
-		var exit *remote.ExitError
-		if errors.As(err, &exit) {
+		if exit, ok := errors.AsType[*remote.ExitError](err); ok {
 			exit.Result.Stderr = []byte(x.redactor(filled).text(string(res.Stderr)))
 		}
 		return res, err

@@ -161,8 +161,7 @@ func Explain(err error) msg.Msg {
 		}
 		return m
 	}
-	var step *StepError
-	if errors.As(err, &step) {
+	if step, ok := errors.AsType[*StepError](err); ok {
 		return msg.M("engine.step-error", "step", step.Title, "error", Explain(step.Err))
 	}
 	return explainOther(err)

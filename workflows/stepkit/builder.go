@@ -42,8 +42,7 @@ func (sb *Builder) Host(node string) nodeops.Host {
 // On places a command on a node. An error from building it fails the plan, unless a guard blocks with a better
 // explanation.
 func (sb *Builder) On(node string, c remote.Command, err error) engine.NodeCommand {
-	var said msg.Error
-	if errors.As(err, &said) && errors.Is(err, nodeops.ErrToolMissing) {
+	if said, ok := errors.AsType[msg.Error](err); ok && errors.Is(err, nodeops.ErrToolMissing) {
 		err = fmt.Errorf("%w: %w", nodeops.ErrToolMissing, msg.Error{Msg: msg.M("guard.tools.block", "node", node, "why", said.Msg)})
 	}
 	sb.Fail(err)

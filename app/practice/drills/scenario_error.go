@@ -23,8 +23,7 @@ func describeYAMLError(err error, text []byte) msg.Msg {
 		return msg.M("scenario-file.empty")
 	}
 	first := err.Error()
-	var typeErr *yaml.TypeError
-	if errors.As(err, &typeErr) && len(typeErr.Errors) > 0 {
+	if typeErr, ok := errors.AsType[*yaml.TypeError](err); ok && len(typeErr.Errors) > 0 {
 		first = typeErr.Errors[0]
 	}
 	parts := yamlLine.FindStringSubmatch(first) // It matches any text.

@@ -269,8 +269,7 @@ func WrapRequestError(err error) error {
 	if errors.Is(err, draft.ErrRequest) {
 		return clierr.BadFile(err, msg.M("usage.hint.diagnose"))
 	}
-	var other *etcdops.PlatformError
-	if errors.As(err, &other) {
+	if other, ok := errors.AsType[*etcdops.PlatformError](err); ok {
 		return msg.WithHint(err, msg.Raw(strings.Join(other.Platform.Traits().Look, "\n")))
 	}
 	return err
@@ -278,8 +277,7 @@ func WrapRequestError(err error) error {
 
 // ExplainStartError prints why the engine refused to begin, and what to do about a lease that is in the way.
 func (r Runner) ExplainStartError(err error) error {
-	var refused *engine.RefusedError
-	if errors.As(err, &refused) && len(refused.Findings) > 0 {
+	if refused, ok := errors.AsType[*engine.RefusedError](err); ok && len(refused.Findings) > 0 {
 		return r.Refuse("apply", refused.Findings)
 	}
 	r.PrintWrapped("novatui: " + r.AdvicePrinter().S(engine.Explain(err)))

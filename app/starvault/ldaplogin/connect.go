@@ -58,8 +58,7 @@ func (d *directoryCheck) connect(ctx context.Context) bool {
 
 // isTunnelError reports whether SSH failed, rather than the node's attempt to connect. That tells nothing of the directory.
 func isTunnelError(err error) bool {
-	var refused *ssh.OpenChannelError
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*ssh.OpenChannelError](err); ok {
 		return refused.Reason != ssh.ConnectionFailed
 	}
 	return errors.Is(err, remote.ErrUnreachable) && !errors.Is(err, context.DeadlineExceeded)

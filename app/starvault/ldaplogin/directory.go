@@ -239,8 +239,7 @@ func (d *directory) formatSearch(q query) string {
 
 // resultCode returns the server's result code in an error, or 0 if the server gave none.
 func resultCode(err error) uint16 {
-	var e *ldap.Error
-	if errors.As(err, &e) && e.ResultCode < ldap.ErrorNetwork {
+	if e, ok := errors.AsType[*ldap.Error](err); ok && e.ResultCode < ldap.ErrorNetwork {
 		return e.ResultCode
 	}
 	return 0

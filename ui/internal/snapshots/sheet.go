@@ -63,8 +63,7 @@ func explainError(err error) msg.Msg {
 // describeError returns what failed, and the hint that the command would print.
 func describeError(err error) []block {
 	blocks := []block{{token: theme.Bad, text: explainError(err)}}
-	var refused *engine.RefusedError
-	if errors.As(err, &refused) && len(refused.Findings) > 0 {
+	if refused, ok := errors.AsType[*engine.RefusedError](err); ok && len(refused.Findings) > 0 {
 		for _, f := range refused.Findings[1:] {
 			blocks = append(blocks, block{token: theme.Bad, text: f.Reason})
 		}
