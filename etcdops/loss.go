@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
+	"github.com/novatui/novatui/internal/text/substring"
 )
 
 // An etcd that has lost its data starts again under the old IDs, and the control plane fills it at once. So neither
@@ -145,7 +146,7 @@ func MarkEmptyFiles(list []Copy) {
 // isOwnCA reports whether kubeadm made a CA for this cluster alone. A company's CA may have any age.
 func isOwnCA(c nodeops.CertFacts) bool {
 	return strings.HasSuffix(c.Use, "ca") && c.Error == "" && c.Subject == c.Issuer &&
-		slices.ContainsFunc([]string{"CN=kubernetes", "CN=etcd-ca"}, func(name string) bool { return strings.Contains(c.Subject, name) })
+		substring.ContainsAny(c.Subject, "CN=kubernetes", "CN=etcd-ca")
 }
 
 // CAsCreatedAfter reports whether all CAs on the nodes are younger than a time, so that the cluster was set up

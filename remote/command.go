@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"mvdan.cc/sh/v3/syntax"
+
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/text/untrusted"
 )
@@ -132,21 +134,11 @@ func (c Command) Validate() error {
 	}
 	for _, e := range c.Env {
 		name, _, ok := strings.Cut(e, "=")
-		if !ok || !isEnvName(name) {
+		if !ok || !syntax.ValidName(name) {
 			return fmt.Errorf("command %q: %q is not NAME=value", c.Argv[0], name)
 		}
 	}
 	return nil
-}
-
-func isEnvName(s string) bool {
-	for i, r := range s {
-		letter := r == '_' || r >= 'A' && r <= 'Z' || r >= 'a' && r <= 'z'
-		if !letter && (i == 0 || r < '0' || r > '9') {
-			return false
-		}
-	}
-	return s != ""
 }
 
 // Quote quotes one word for a POSIX shell. A word that needs no quoting is

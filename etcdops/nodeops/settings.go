@@ -10,6 +10,8 @@ import (
 	"strings"
 	"unicode"
 
+	"mvdan.cc/sh/v3/syntax"
+
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 	"github.com/novatui/novatui/remote"
@@ -88,7 +90,7 @@ func buildRevertCommand(file, tag, keep string) (remote.Command, error) {
 func envArgs(values map[string]string) ([]string, error) {
 	args := make([]string, 0, len(values))
 	for _, name := range slices.Sorted(maps.Keys(values)) {
-		if !etcdconf.IsValidEnvName(name) {
+		if !syntax.ValidName(name) {
 			return nil, fmt.Errorf("%q is not a variable's name", name)
 		}
 		if strings.ContainsFunc(values[name], unicode.IsControl) {

@@ -6,11 +6,11 @@ import (
 	"errors"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/ctxio"
+	"github.com/novatui/novatui/internal/text/substring"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -141,12 +141,7 @@ func isRejection(err error) bool {
 	if !errors.As(err, &status) || status.Status != http.StatusBadRequest && status.Status != http.StatusInternalServerError {
 		return false
 	}
-	for _, sign := range []string{"invalid key", "message authentication failed", "failed to compute combined key"} {
-		if strings.Contains(status.Text, sign) {
-			return true
-		}
-	}
-	return false
+	return substring.ContainsAny(status.Text, "invalid key", "message authentication failed", "failed to compute combined key")
 }
 
 // redactShares removes shares that a server has echoed.

@@ -4,8 +4,9 @@ import (
 	"cmp"
 	"slices"
 	"sort"
-	"strings"
 	"time"
+
+	"github.com/novatui/novatui/internal/text/substring"
 )
 
 // Line says how two copies lie to each other.
@@ -205,7 +206,7 @@ func (s states) findAbsent(other states, shared int64) (absent Only, doubt bool)
 }
 
 func isBusy(key string) bool {
-	return slices.ContainsFunc(busy, func(s string) bool { return strings.Contains(key, s) })
+	return substring.ContainsAny(key, busy...)
 }
 
 // name adds a key to those that are listed, unless the parts of Kubernetes write it all the time.

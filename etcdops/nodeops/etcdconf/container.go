@@ -5,6 +5,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
 )
 
 // ContainerRuntimes are the binaries that mark a unit's command as starting a container.
@@ -113,7 +115,7 @@ func parseDockerEnv(text []byte, client map[string]string) map[string]string {
 				continue
 			}
 		}
-		if IsValidEnvName(name) {
+		if syntax.ValidName(name) {
 			values[name] = value
 		}
 	}

@@ -213,15 +213,5 @@ func (e EnvFacts) Changes(other EnvFacts) map[string]string {
 	return changed
 }
 
-func IsValidEnvName(s string) bool {
-	for i, r := range s {
-		letter := r == '_' || r >= 'A' && r <= 'Z' || r >= 'a' && r <= 'z'
-		if !letter && (i == 0 || r < '0' || r > '9') {
-			return false
-		}
-	}
-	return s != ""
-}
-
 // MaxFileBytes is the size at which probe.sh truncates a file that it sends.
 const MaxFileBytes = 256 << 10

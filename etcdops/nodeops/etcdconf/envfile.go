@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"unicode/utf8"
+
+	"mvdan.cc/sh/v3/syntax"
 )
 
 // ErrEnvFile marks an env file that systemd would reject.
@@ -211,7 +213,7 @@ func (p *envParser) push(values map[string]string) error {
 	if !utf8.Valid(key) || !utf8.Valid(p.value) {
 		return fmt.Errorf("%w: the assignment of %q is not UTF-8", ErrEnvFile, key)
 	}
-	if IsValidEnvName(string(key)) {
+	if syntax.ValidName(string(key)) {
 		values[string(key)] = string(p.value)
 	}
 	p.key, p.value = p.key[:0], p.value[:0]

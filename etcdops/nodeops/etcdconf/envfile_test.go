@@ -8,6 +8,8 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"mvdan.cc/sh/v3/syntax"
+
 	"github.com/novatui/novatui/remote/script"
 	"github.com/novatui/novatui/test/testkit/labtest"
 )
@@ -135,7 +137,7 @@ func FuzzParseEnv(f *testing.F) {
 		code := strings.NewReplacer(`\\`, `\`, `\n`, "\n", `\r`, "\r")
 		for line := range strings.Lines(string(out)) {
 			k, v, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "=")
-			if IsValidEnvName(k) {
+			if syntax.ValidName(k) {
 				said[k] = code.Replace(v)
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	yaml "go.yaml.in/yaml/v3"
+	"mvdan.cc/sh/v3/syntax"
 )
 
 // etcd takes a setting from a flag, a variable, or a config file, which disables the other two
@@ -53,7 +54,7 @@ func ExpandVariables(command []string, vars map[string]string) []string {
 		if room < 0 {
 			break
 		}
-		if name, ok := strings.CutPrefix(word, "$"); ok && IsValidEnvName(name) {
+		if name, ok := strings.CutPrefix(word, "$"); ok && syntax.ValidName(name) {
 			room -= len(vars[name])
 			out = append(out, SplitQuoted(vars[name])...)
 			continue

@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/text"
+	"github.com/novatui/novatui/internal/text/substring"
 )
 
 // Tail is what the card tells of a log.
@@ -177,10 +178,5 @@ const sigkill = "status=9/KILL"
 // levels fatal, panic and error, Go's panic, and a kill. It chooses what to show and
 // what to colour, and judges nothing.
 func IsTrouble(line string) bool {
-	for _, mark := range []string{`"level":"fatal"`, `"level":"panic"`, `"level":"error"`, "panic: ", "fatal error: ", sigkill} {
-		if strings.Contains(line, mark) {
-			return true
-		}
-	}
-	return false
+	return substring.ContainsAny(line, `"level":"fatal"`, `"level":"panic"`, `"level":"error"`, "panic: ", "fatal error: ", sigkill)
 }
