@@ -117,13 +117,6 @@ func (p *NodePrograms) on(node string) *nodeProgram {
 	return n
 }
 
-// Bring makes sure that the program lies on a node and starts there, also as the tool that restores
-// and reads snapshots (OwnSnapshotTool).
-func (p *NodePrograms) Bring(ctx context.Context, conn remote.Conn, h nodeops.Host) error {
-	_, err := p.ask(ctx, conn, h, "tool", nodeops.OnNode{})
-	return err
-}
-
 // Run makes sure that the program lies on a node, and runs it there: in one round trip where it does.
 // The answer is what it wrote to standard output.
 func (p *NodePrograms) Run(ctx context.Context, conn remote.Conn, h nodeops.Host, do nodeops.OnNode) ([]byte, error) {

@@ -113,7 +113,7 @@ func broughtOnce(t *testing.T, shell []string) {
 	}
 	// A power failure left half of it.
 	write(t, at, answering[:20])
-	if err := p.Bring(t.Context(), conn, h); err != nil || read(t, at) != answering {
+	if err := p.bring(t.Context(), conn, h); err != nil || read(t, at) != answering {
 		t.Errorf("half of it was there: %v, %q", err, read(t, at))
 	}
 	if to, err := os.Readlink(nodeops.AgentEtcdutlPath(h, false)); err != nil || to != filepath.Base(at) {
@@ -146,7 +146,7 @@ func TestNodeProgramTakesOnlyItsOwn(t *testing.T) {
 		}
 	}
 	own := newFake(t, answering)
-	if err := NewNodePrograms(own).Bring(t.Context(), conn, h); err != nil {
+	if err := NewNodePrograms(own).bring(t.Context(), conn, h); err != nil {
 		t.Fatal(err)
 	}
 	left := listing(t, dir)
@@ -204,7 +204,7 @@ func TestNodeProgramSaysWhyNot(t *testing.T) {
 			if c.spoil != nil {
 				c.spoil(t, conn, &h)
 			}
-			err := NewNodePrograms(own).Bring(t.Context(), conn, h)
+			err := NewNodePrograms(own).bring(t.Context(), conn, h)
 			var said msg.Error
 			if !errors.Is(err, nodeops.ErrNoProgram) || !errors.As(err, &said) || said.Msg.ID != c.reason {
 				t.Fatalf("%v instead of %s", err, c.reason)
@@ -266,4 +266,10 @@ func TestNodeProgramOfALab(t *testing.T) {
 	if own.packed != 0 {
 		t.Error("the program was sent to a lab")
 	}
+}
+
+// bring uploads the agent if the node lacks it, and checks that it starts there.
+func (p *NodePrograms) bring(ctx context.Context, conn remote.Conn, h nodeops.Host) error {
+	_, err := p.ask(ctx, conn, h, "tool", nodeops.OnNode{})
+	return err
 }

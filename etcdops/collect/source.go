@@ -160,7 +160,8 @@ func (d Deletions) record(ev *mvccpb.Event, prefix string) {
 	}
 }
 
-// ListDeletions is Deleted with the revisions.
+// ListDeletions returns the keys below a prefix that the running cluster has deleted and not created again. etcd
+// remembers them for five to ten minutes, until an API server compacts the history.
 func (c *Collector) ListDeletions(ctx context.Context, f etcdops.Facts, prefix string) (Deletions, error) {
 	of, ok := f.Served()
 	if !ok {

@@ -103,7 +103,7 @@ func (sb restoreSteps) runScript(script, node string, all []string) engine.Step 
 func handOver(pl *draft.Planner, op stepkit.Operator, p *draft.Plan, all []string, restored bool) {
 	first := len(p.Stages)
 	if pl.In.RenewsNodes() {
-		renewKubelets(pl, op, p, all)
+		renewKubelets(op, p, all)
 	}
 	p.Stage("forget", msg.M("openshift.stage.forget"), stepkit.Each(pl.In.Gone(), op.DeleteNode)...)
 	// The members have new ids, for which the operator rolls etcd out in any case. Of a forced rollout the end is known.
@@ -130,7 +130,7 @@ func handOver(pl *draft.Planner, op stepkit.Operator, p *draft.Plan, all []strin
 }
 
 // renewKubelets restarts them. One that does not report then has certificates that are younger than the backup.
-func renewKubelets(pl *draft.Planner, op stepkit.Operator, p *draft.Plan, all []string) {
+func renewKubelets(op stepkit.Operator, p *draft.Plan, all []string) {
 	p.Stage("kubelets", msg.M("openshift.stage.kubelets"), stepkit.Each(all, op.RestartKubelet)...)
 	p.Stage("requests", msg.M("step.requests.title"), op.ApproveRequests("requests", all, false))
 	p.Stage("kubelet-certs", msg.M("openshift.stage.kubelet-certs"), stepkit.Each(all, op.RenewKubeletCerts)...)

@@ -66,7 +66,7 @@ func readEveryWay(t *testing.T, content []byte) Inspection {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for way, copies := range map[string][]Copy{"Find": Find(t.Context(), Places{Root: root}), "ListFile": listed} {
+	for way, copies := range map[string][]Copy{"Search": Search(t.Context(), Places{Root: root}).Copies, "ListFile": listed} {
 		switch want := x.listed(); {
 		case len(copies) == 0 && x.Problem == ProblemNone:
 		case len(copies) != 1 || copies[0].Condition != want.Condition || copies[0].Revision != want.Revision || copies[0].Path != file:
@@ -236,7 +236,7 @@ func TestFilesOfRealTools(t *testing.T) {
 func TestEncryptedFileInABackupDirectoryIsListed(t *testing.T) {
 	root := t.TempDir()
 	lay(t, root+"/opt/backup/monday.gz.age", []byte("age-encryption.org/v1\n"+strings.Repeat("x", 99)))
-	if all := Find(t.Context(), Places{Root: root}); len(all) != 1 || all[0].Condition != Unreadable {
+	if all := Search(t.Context(), Places{Root: root}).Copies; len(all) != 1 || all[0].Condition != Unreadable {
 		t.Errorf("%+v", all)
 	}
 }
@@ -272,7 +272,7 @@ func TestSeveralDatabasesAreNeverResolvedSilently(t *testing.T) {
 		if _, indexErr := ReadPackedIndex(t.Context(), root, file); err != nil || x.Problem != ProblemSeveral || len(x.Databases) != 2 || ProblemOf(indexErr) != ProblemSeveral {
 			t.Fatalf("%s: %+v, %v, %v", member, x, err, indexErr)
 		}
-		found := Find(t.Context(), Places{Root: root})
+		found := Search(t.Context(), Places{Root: root}).Copies
 		for _, list := range [][]Copy{x.Databases, found} {
 			if len(list) != 2 || !slices.ContainsFunc(list, func(c Copy) bool { return c.Path == file+"#"+member && c.File() == file && c.Revision == 3 }) {
 				t.Errorf("%s is not among %+v", member, list)

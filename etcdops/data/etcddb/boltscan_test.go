@@ -217,7 +217,7 @@ func TestCorruptMemberDatabaseIsNotListedAsIntact(t *testing.T) {
 		root, db := t.TempDir(), slices.Clone(intact)
 		inject(db)
 		lay(t, root+"/var/lib/etcd/member/snap/db", db)
-		if all := Find(t.Context(), Places{Root: root}); len(all) != 1 || all[0].Condition != Damaged || !strings.Contains(all[0].Error, want) {
+		if all := Search(t.Context(), Places{Root: root}).Copies; len(all) != 1 || all[0].Condition != Damaged || !strings.Contains(all[0].Error, want) {
 			t.Errorf("a page that %s: %+v", want, all)
 		}
 	}

@@ -131,7 +131,7 @@ func TestFindUnderCustomDataDir(t *testing.T) {
 		}
 	}
 	got := map[string]string{}
-	for _, c := range Find(t.Context(), Places{Root: root, Data: []string{dir + "etcd"}, Dirs: []string{"/nfs/a"}}) {
+	for _, c := range Search(t.Context(), Places{Root: root, Data: []string{dir + "etcd"}, Dirs: []string{"/nfs/a"}}).Copies {
 		got[strings.TrimPrefix(c.Path, root)] = fmt.Sprint(c.Kind, " ", c.Condition)
 	}
 	if !reflect.DeepEqual(got, want) {

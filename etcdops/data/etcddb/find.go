@@ -21,18 +21,6 @@ const (
 	lastMoment = 100 * time.Millisecond
 )
 
-// Find finds every copy of etcd's data on the machine that it runs on, and reads it. The newest
-// comes first.
-//
-// When the context ends, what is known by then is told: a copy that nobody has read yet is
-// Unread. A file that is being read then, or a disk that does not answer, is not waited for:
-// it ends by itself, or with the program.
-//
-// Nothing is written but packed copies, which are unpacked in ScratchDir and deleted at once.
-//
-// Search also returns the directories that were not searched to the end.
-func Find(ctx context.Context, p Places) []Copy { return Search(ctx, p).Copies }
-
 // Findings is the result of Search.
 type Findings struct {
 	Copies []Copy `json:"copies"`
@@ -41,7 +29,16 @@ type Findings struct {
 	Unsearched []string `json:"unsearched,omitempty"`
 }
 
-// Search is Find, and also reports where the search is incomplete.
+// Search finds every copy of etcd's data on the machine that it runs on, and reads it. The newest
+// comes first.
+//
+// When the context ends, what is known by then is told: a copy that nobody has read yet is
+// Unread. A file that is being read then, or a disk that does not answer, is not waited for:
+// it ends by itself, or with the program.
+//
+// Nothing is written but packed copies, which are unpacked in ScratchDir and deleted at once.
+//
+// It also returns the directories that were not searched to the end.
 func Search(ctx context.Context, p Places) Findings {
 	l := &look{copies: map[string]Copy{}, scratch: &lazyScratch{root: rootOf(p.Root)}, unsearched: []string{rootOf(p.Root)}}
 	return l.runWithin(ctx, func(ctx context.Context) {
@@ -71,7 +68,7 @@ func (l *look) runWithin(ctx context.Context, run func(context.Context)) Finding
 	return l.end()
 }
 
-// look is what one call of Find has found.
+// look is what one call of Search has found.
 type look struct {
 	scratch *lazyScratch
 

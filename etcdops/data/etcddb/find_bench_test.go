@@ -91,7 +91,7 @@ func BenchmarkFind(b *testing.B) {
 			packInto(b, plain, root+"/backup/"+name, pack)
 			before := processorTime(b)
 			for b.Loop() {
-				all := Find(b.Context(), Places{Root: root})
+				all := Search(b.Context(), Places{Root: root}).Copies
 				if len(all) != 1 || all[0].Condition != Whole || all[0].Keys != records+1 {
 					b.Fatalf("%+v", all)
 				}

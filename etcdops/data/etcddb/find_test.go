@@ -89,7 +89,7 @@ func TestFindKnowsEveryLayout(t *testing.T) {
 			if strings.HasPrefix(c.path, "/disk") {
 				p.Data = []string{root + "/disk/kv"} // a lab's settings name the real place
 			}
-			all := Find(t.Context(), p)
+			all := Search(t.Context(), p).Copies
 			if len(all) != 1 {
 				t.Fatalf("%d copies: %+v", len(all), all)
 			}
@@ -148,7 +148,7 @@ func TestFindTellsNothingElse(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for _, c := range Find(t.Context(), Places{Root: root, Dirs: []string{"/backup"}}) {
+	for _, c := range Search(t.Context(), Places{Root: root, Dirs: []string{"/backup"}}).Copies {
 		t.Errorf("found %q: %s %s", c.Path, c.Condition, c.Error)
 	}
 }
@@ -185,7 +185,7 @@ func TestFindTellsWhatIsBeingWritten(t *testing.T) {
 		t.Skip("this system does not tell who has a file open")
 	}
 	got := map[string]string{}
-	for _, c := range Find(t.Context(), Places{Root: root}) {
+	for _, c := range Search(t.Context(), Places{Root: root}).Copies {
 		got[strings.TrimPrefix(c.Path, root)] = string(c.Kind) + " " + string(c.Condition)
 	}
 	want := map[string]string{
@@ -226,7 +226,7 @@ func TestFindNeverCallsABrokenFileWhole(t *testing.T) {
 	}
 	lay(t, root+"/var/lib/etcd/member/snap/db", make([]byte, len(db))) // as a power failure leaves it
 	lay(t, root+"/var/lib/etcd.old/member/snap/db", nil)
-	all := Find(t.Context(), Places{Root: root})
+	all := Search(t.Context(), Places{Root: root}).Copies
 	if !slices.ContainsFunc(all, func(c Copy) bool { return c.Kind == Data }) || !slices.ContainsFunc(all, func(c Copy) bool { return c.Kind == Aside }) {
 		t.Error("the data directories are not told")
 	}
@@ -258,7 +258,7 @@ func TestFindListsWhatItCannotRead(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 	defer cancel()
 	begin := time.Now()
-	all := Find(ctx, Places{Root: root})
+	all := Search(ctx, Places{Root: root}).Copies
 	if took := time.Since(begin); took > 5*time.Second {
 		t.Errorf("it took %s", took)
 	}
@@ -289,7 +289,7 @@ func TestFindTellsOneFileOnce(t *testing.T) {
 	if err := os.Symlink("backup", root+"/snapshots"); err != nil {
 		t.Fatal(err)
 	}
-	all := Find(t.Context(), Places{Root: root, Dirs: []string{"/backup", "/snapshots", "/", root + "/backup"}})
+	all := Search(t.Context(), Places{Root: root, Dirs: []string{"/backup", "/snapshots", "/", root + "/backup"}}).Copies
 	if len(all) != 1 {
 		t.Errorf("%d: %+v", len(all), all)
 	}
@@ -304,7 +304,7 @@ func TestFindFollowsLinksOfTheDataDirectory(t *testing.T) {
 		if err := errors.Join(os.MkdirAll(filepath.Dir(root+link), 0o755), os.Symlink(root+"/ssd/x", root+link)); err != nil {
 			t.Fatal(err)
 		}
-		all := Find(t.Context(), Places{Root: root})
+		all := Search(t.Context(), Places{Root: root}).Copies
 		if len(all) != 1 || all[0].Kind != Data || all[0].Condition != Whole {
 			t.Errorf("%s is a link: %+v", link, all)
 		}
@@ -318,7 +318,7 @@ func TestFindStaysInItsLab(t *testing.T) {
 	lay(t, lab+"/master-2/backup/b.db", db)
 	t.Setenv("NOVATUI_LAB", lab)
 	t.Setenv("NOVATUI_LAB_NODE", "master-1")
-	all := Find(t.Context(), Places{})
+	all := Search(t.Context(), Places{}).Copies
 	if len(all) != 1 || all[0].Path != lab+"/master-1/backup/a.db" {
 		t.Errorf("%+v", all)
 	}
@@ -342,7 +342,7 @@ func TestFindIsNotFlooded(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	all := Find(t.Context(), Places{Root: root, Dirs: []string{"/tmp"}})
+	all := Search(t.Context(), Places{Root: root, Dirs: []string{"/tmp"}}).Copies
 	if len(all) != mostOfOther+1 {
 		t.Errorf("%d are told", len(all))
 	}
