@@ -29,7 +29,7 @@ func TestWhoRejectsWrongUsage(t *testing.T) {
 // TestSnapshotsTabShowsWhoDeleted deletes keys in a lab, and puts the recorded deletion of a namespace into a node's log.
 func TestSnapshotsTabShowsWhoDeleted(t *testing.T) {
 	labtest.OnlyMore(t)
-	log := strings.NewReplacer("doomed", "orders", "configmaps", "secrets").Replace(read(t, "internal/audit/auditlog/testdata/audit.log"))
+	log := strings.NewReplacer("doomed", "orders", "configmaps", "secrets").Replace(read(t, "../../app/audit/auditlog/testdata/audit.log"))
 	f := newFaultLab(t)
 	t.Chdir(t.TempDir())
 	s, _, _ := wizardOn(t, f)

@@ -51,7 +51,7 @@
 //
 // There is no API server either, until the fault year-passed installs a real control plane from
 // the programs in PATH (controlplane.go). Its kubelets still run only static pods, and its
-// kubeadm is a stand-in (lab/internal/kubeadm).
+// kubeadm is a stand-in (internal/kubeadm).
 //
 // # Power
 //
