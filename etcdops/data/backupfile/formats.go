@@ -2,9 +2,7 @@ package backupfile
 
 import (
 	"bytes"
-	"compress/gzip"
 	"context"
-	"fmt"
 	"io"
 
 	"github.com/klauspost/compress/zstd"
@@ -77,16 +75,6 @@ func FindFormat(head []byte) (format Format, packed bool) {
 func IsPacked(file io.ReaderAt) bool {
 	_, packed := FindFormat(readHead(file))
 	return packed
-}
-
-// NewGzipReader decompresses what tar -z or Vault has written: one stream, which may be followed by padding.
-func NewGzipReader(r io.Reader) (io.Reader, error) {
-	stream, err := gzip.NewReader(r)
-	if err != nil {
-		return nil, fmt.Errorf("reading the header: %w", err)
-	}
-	stream.Multistream(false)
-	return stream, nil
 }
 
 func hasAnyPrefix(head []byte, prefixes ...string) bool {
