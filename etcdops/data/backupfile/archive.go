@@ -54,6 +54,9 @@ func (w *walker) walkArchive(format archives.Extraction, r io.Reader, at positio
 		}
 		return nil
 	})
+	if errors.Is(err, zip.ErrFormat) { // A zip archive has its directory at the end.
+		return ErrTruncated
+	}
 	if err != nil {
 		return classify(err)
 	}
@@ -110,8 +113,11 @@ func (w *walker) spool(r io.Reader) (*os.File, int64, error) {
 }
 
 func openEntry(entry archives.FileInfo) (io.ReadCloser, error) {
-	if header, inZip := entry.Header.(zip.FileHeader); inZip && header.Flags&zipEncrypted != 0 {
+	switch header, _ := entry.Header.(zip.FileHeader); {
+	case header.Flags&zipEncrypted != 0:
 		return nil, &UnreadableError{Cause: CauseZipPassword}
+	case header.Method == archives.ZipMethodXz: // The library panics on a corrupt header, and allocates any dictionary.
+		return nil, &UnreadableError{Cause: CauseZipMethod}
 	}
 	content, err := entry.Open()
 	if err != nil {

@@ -32,8 +32,7 @@ func classify(err error) error {
 	switch {
 	case isFatal(err), errors.Is(err, ErrTruncated), errors.Is(err, ErrCorrupt), errors.As(err, &unreadable):
 		return err
-	// A zip archive has its directory at the end.
-	case errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF), errors.Is(err, xz.ErrBuf), errors.Is(err, zip.ErrFormat):
+	case errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF), errors.Is(err, xz.ErrBuf):
 		return ErrTruncated
 	case errors.Is(err, xz.ErrMemlimit), errors.Is(err, zstd.ErrWindowSizeExceeded), errors.Is(err, zstd.ErrDecoderSizeExceeded):
 		return &UnreadableError{Cause: CauseWindow}
