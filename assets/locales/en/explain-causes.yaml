@@ -40,7 +40,7 @@ diagnosis.do.upgrade-back: "Install the cluster's minor version again, and start
 diagnosis.version-mismatch.v2-wal.title: "the WAL has v2 requests, which etcd 3.6 rejects"
 diagnosis.version-mismatch.v2-wal.said: "the WAL has v2 requests, which etcd 3.6 rejects"
 diagnosis.version-mismatch.v2-wal.why: "At a start, etcd replays its WAL from the last raft snapshot, and 3.6 panics on a v2 request there, even if the key has since been deleted. Before 3.5.32, etcdutl check v2store does not read the WAL."
-diagnosis.do.snapshot-v2-wal: "Copy the data directory, stop all v2 clients, and return to etcd 3.5. Run it with --snapshot-count=1 until it logs a saved snapshot, then remove that flag. Upgrade again once etcdutl 3.5.32 or later finds no v2 content on any member: `etcdutl check v2store --data-dir /var/lib/etcd`"
+diagnosis.do.snapshot-v2-wal: "Copy the data directory, stop all v2 clients, and return to etcd 3.5. Run it with --snapshot-count=1 until it logs a saved snapshot, then remove that flag. Upgrade again once this check finds no v2 content on any member. It needs the member stopped, and etcdutl 3.5.32 or a later 3.5: `etcdutl check v2store --data-dir /var/lib/etcd`"
 diagnosis.slow-disk.requests.title: "slow disk or overloaded node"
 diagnosis.slow-disk.requests.said: "slow disk or overloaded node"
 diagnosis.slow-disk.requests.why: "Requests take too long. Most often the disk is slow; CPU starvation, very large requests and a slow network between members look the same."

@@ -40,7 +40,7 @@ diagnosis.do.upgrade-back: "Снова установите минорную в�
 diagnosis.version-mismatch.v2-wal.title: "в WAL есть запросы v2, которые etcd 3.6 не принимает"
 diagnosis.version-mismatch.v2-wal.said: "в WAL есть запросы v2, которые etcd 3.6 не принимает"
 diagnosis.version-mismatch.v2-wal.why: "При запуске etcd воспроизводит WAL с последнего raft-снапшота, и 3.6 падает на запросе v2, даже если сам ключ уже удалён. До версии 3.5.32 etcdutl check v2store не читает WAL."
-diagnosis.do.snapshot-v2-wal: "Скопируйте каталог данных, остановите всех клиентов v2 и вернитесь на etcd 3.5. Запустите его с --snapshot-count=1, дождитесь в логе saved snapshot и уберите этот флаг. Повторите обновление, когда etcdutl 3.5.32 или новее не найдёт данных v2 ни на одном участнике: `etcdutl check v2store --data-dir /var/lib/etcd`"
+diagnosis.do.snapshot-v2-wal: "Скопируйте каталог данных, остановите всех клиентов v2 и вернитесь на etcd 3.5. Запустите его с --snapshot-count=1, дождитесь в логе saved snapshot и уберите этот флаг. Повторите обновление, когда эта проверка не найдёт данных v2 ни на одном участнике. Для неё нужны остановленный участник и etcdutl 3.5.32 или более новый из ветки 3.5: `etcdutl check v2store --data-dir /var/lib/etcd`"
 diagnosis.slow-disk.requests.title: "медленный диск или перегруженный узел"
 diagnosis.slow-disk.requests.said: "медленный диск или перегруженный узел"
 diagnosis.slow-disk.requests.why: "Запросы выполняются слишком долго. Чаще всего виноват медленный диск; так же выглядят нехватка CPU, очень большие запросы и медленная сеть между участниками."
