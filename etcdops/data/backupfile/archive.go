@@ -43,20 +43,16 @@ func (a *archiveResult) err() error {
 	return ErrNoDatabase
 }
 
-// walkArchive looks into each file of an archive.
-func (w *walker) walkArchive(format archives.Extraction, r io.Reader, at position, onEntry func()) error {
+// walkTar looks into each file of a tar archive.
+func (w *walker) walkTar(r io.Reader, at position) error {
 	var result archiveResult
 	var failure error // The library would add the entry's name to it, which is not safe to print.
-	err := format.Extract(w.ctx, r, func(_ context.Context, entry archives.FileInfo) error {
-		onEntry()
+	err := archives.Tar{}.Extract(w.ctx, r, func(_ context.Context, entry archives.FileInfo) error {
 		if failure = w.offerEntry(entry, at, &result); failure != nil {
 			return fs.SkipAll
 		}
 		return nil
 	})
-	if errors.Is(err, zip.ErrFormat) { // A zip archive has its directory at the end.
-		return ErrTruncated
-	}
 	if err != nil {
 		return classify(err)
 	}
@@ -83,7 +79,8 @@ func (w *walker) offerEntry(entry archives.FileInfo, at position, result *archiv
 }
 
 // walkZip reads a zip archive, whose directory is at its end. source is what buffered reads from.
-func (w *walker) walkZip(format archives.Extraction, source, buffered io.Reader, at position) error {
+// archives.Zip would open every symlink, and so fail on an encrypted or a broken one.
+func (w *walker) walkZip(source, buffered io.Reader, at position) error {
 	file, seekable := source.(*io.SectionReader)
 	if !seekable {
 		temp, size, err := w.spool(buffered)
@@ -97,7 +94,21 @@ func (w *walker) walkZip(format archives.Extraction, source, buffered io.Reader,
 	}
 	directory := &limitedReaderAt{r: file, left: 1<<17 + int64(w.Limits.Entries)*zipDirectoryBytes, err: &LimitError{Entries: w.Limits.Entries}}
 	size := min(file.Size(), measureWithoutZeros(file, file.Size())+zipEndBytes)
-	return w.walkArchive(format, io.NewSectionReader(directory, 0, size), at, func() { directory.err = nil })
+	archive, err := zip.NewReader(directory, size)
+	if errors.Is(err, zip.ErrFormat) { // It begins like a zip archive, and has no directory.
+		return ErrTruncated
+	}
+	if err != nil {
+		return classify(err)
+	}
+	directory.err = nil
+	var result archiveResult
+	for _, f := range archive.File {
+		if err := w.offerEntry(archives.FileInfo{FileInfo: f.FileInfo(), Header: f, NameInArchive: f.Name}, at, &result); err != nil {
+			return err
+		}
+	}
+	return result.err()
 }
 
 func (w *walker) spool(r io.Reader) (*os.File, int64, error) {
@@ -112,14 +123,17 @@ func (w *walker) spool(r io.Reader) (*os.File, int64, error) {
 	return temp, size, err
 }
 
-func openEntry(entry archives.FileInfo) (io.ReadCloser, error) {
-	switch header, _ := entry.Header.(zip.FileHeader); {
-	case header.Flags&zipEncrypted != 0:
+func openEntry(entry archives.FileInfo) (content io.ReadCloser, err error) {
+	switch zipped, inZip := entry.Header.(*zip.File); {
+	case !inZip:
+		content, err = entry.Open()
+	case zipped.Flags&zipEncrypted != 0:
 		return nil, &UnreadableError{Cause: CauseZipPassword}
-	case header.Method == archives.ZipMethodXz: // The library panics on a corrupt header, and allocates any dictionary.
+	case zipped.Method == archives.ZipMethodXz: // The library panics on a corrupt header, and allocates any dictionary.
 		return nil, &UnreadableError{Cause: CauseZipMethod}
+	default:
+		content, err = zipped.Open()
 	}
-	content, err := entry.Open()
 	if err != nil {
 		return nil, classify(err)
 	}

@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"errors"
+	"io/fs"
 	"testing"
 
 	"github.com/mholt/archives"
@@ -27,5 +28,23 @@ func TestBrokenZipEntryIsNamed(t *testing.T) {
 	}
 	if _, err := findPacking(t, pack(zip.Store, 10)); !errors.Is(err, ErrCorrupt) {
 		t.Errorf("an entry that is longer than its header says: %v", err)
+	}
+}
+
+func TestEncryptedZipWithASymlinkAsksForItsPassword(t *testing.T) {
+	var archive bytes.Buffer
+	w := zip.NewWriter(&archive)
+	for _, mode := range []fs.FileMode{fs.ModeSymlink, 0o600} {
+		header := &zip.FileHeader{Name: mode.String(), Method: zip.Deflate, Flags: zipEncrypted, CompressedSize64: 64, UncompressedSize64: 64}
+		header.SetMode(mode)
+		entry, err := w.CreateRaw(header)
+		testkit.Must(t, err)
+		_, err = entry.Write(bytes.Repeat([]byte{0xff}, 64))
+		testkit.Must(t, err)
+	}
+	testkit.Must(t, w.Close())
+	_, err := findPacking(t, archive.Bytes())
+	if unreadable, ok := errors.AsType[*UnreadableError](err); !ok || unreadable.Cause != CauseZipPassword {
+		t.Errorf("got %v", err)
 	}
 }

@@ -130,10 +130,10 @@ func (w *walker) walk(r io.Reader, at position) error {
 	}
 	switch {
 	case format.Name == Zip:
-		return w.walkZip(format.Archive, r, in, w.enter(at, Zip))
+		return w.walkZip(r, in, w.enter(at, Zip))
 	case format.Archive != nil:
 		at = w.enter(at, format.Name)
-		return w.walkArchive(format.Archive, w.limit(in, at), at, func() {})
+		return w.walkTar(w.limit(in, at), at)
 	case format.Compression != nil:
 		return w.walkCompressed(format, r, in, w.enter(at, format.Name))
 	case w.Match(head):
