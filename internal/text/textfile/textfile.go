@@ -20,13 +20,15 @@ func NewReader(r io.Reader) io.Reader {
 	return transform.NewReader(r, unicode.BOMOverride(transform.Nop))
 }
 
-var lineEnds = strings.NewReplacer("\r\n", "\n", "\r", "\n")
-
 // Decode returns the content of a file as UTF-8 with LF line endings and no byte order mark. Bytes of a legacy
 // encoding stay as they are; FindInvalidLine finds them.
 func Decode(data []byte) []byte {
 	text, _ := io.ReadAll(NewReader(bytes.NewReader(data))) // The decoder replaces what is malformed, and memory does not fail.
-	return []byte(lineEnds.Replace(string(text)))
+	lineEnd := "\r\n"
+	if !bytes.Contains(text, []byte("\n")) { // Elsewhere a CR alone may be part of a password.
+		lineEnd = "\r"
+	}
+	return bytes.ReplaceAll(text, []byte(lineEnd), []byte("\n"))
 }
 
 var unmarkedUTF16 = regexp.MustCompile(`^\x00?(?:[\t-~]\x00){4}`)
