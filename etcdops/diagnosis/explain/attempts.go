@@ -71,24 +71,31 @@ func (x *writer) replaceFailedStart(a *Answer) {
 
 // withholdFailedCommand drops a command that the texts show with an error. The rest of a fix may do harm without it.
 func (x *writer) withholdFailedCommand(c *etcdops.Cause) {
-	var typed line
-	for _, l := range x.recent {
-		if l.Speaker == logsource.Shell {
-			typed = l
-		}
-		// kubeadm's errors have no common form, but this line follows each.
-		fails := l.IsFatal() && isTool(l.Speaker) || strings.HasPrefix(l.Message, "To see the stack trace of this error")
-		if typed.of != l.of || !fails {
+	for at, command := range c.Commands {
+		typed, failed := x.findLastAttempt(command.Line)
+		if !failed {
 			continue
 		}
-		at := slices.IndexFunc(c.Commands, func(f etcdops.FixCommand) bool { return strings.HasSuffix(strings.TrimSpace(typed.Message), f.Line) })
-		if at < 0 {
-			continue
-		}
-		c.Do = slices.Insert(c.Do, 0, msg.M("explain.do.command-failed", "command", c.Commands[at].Line, "line", typed.Number))
+		c.Do = slices.Insert(c.Do, 0, msg.M("explain.do.command-failed", "command", command.Line, "line", typed.Number))
 		if c.Commands = slices.Delete(c.Commands, at, at+1); !c.Symptom || len(c.Commands) == 0 {
 			c.Commands, c.CommandsOn = nil, msg.Msg{}
 		}
 		return
 	}
+}
+
+// findLastAttempt returns the line in which a command was last typed, and whether an error follows it.
+func (x *input) findLastAttempt(command string) (typed line, failed bool) {
+	isRunning := false
+	for _, l := range x.recent {
+		if l.Speaker == logsource.Shell {
+			if isRunning = strings.HasSuffix(strings.TrimSpace(l.Message), command); isRunning {
+				typed, failed = l, false
+			}
+		}
+		// kubeadm's errors have no common form, but this line follows each.
+		fails := l.IsFatal() && isTool(l.Speaker) || strings.HasPrefix(l.Message, "To see the stack trace of this error")
+		failed = failed || isRunning && typed.of == l.of && fails
+	}
+	return typed, failed
 }
