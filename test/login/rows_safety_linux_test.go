@@ -11,7 +11,7 @@ import (
 var safetyRows = []row{
 	{"S1", "A healthy host with an unknown key, or where the operator may not use sudo, is never called down", "yes", healthyHosts, []string{"cmd/novatui.TestStatusOfHostsThatRefuse"}},
 	{"S2", "A snapshot that any user could have written is not offered first, and it is said why", "yes", nil,
-		[]string{"etcdops/nodeops.TestWhoCouldHaveWritten", "etcdops.TestPlantedSnapshotIsNeverChosenByItself", "ui.TestPlantedSnapshotStandsLast", "app/output.TestDiagnosisNamesNoPlantedSnapshot"}},
+		[]string{"etcdops/nodeops.TestWhoCouldHaveWritten", "etcdops/collect.TestPlantedSnapshotIsNeverChosenByItself", "ui.TestPlantedSnapshotStandsLast", "app/output.TestDiagnosisNamesNoPlantedSnapshot"}},
 	{"S3", "Passphrases, passwords and codes are in no file, no argument, no environment and no log", "yes", nil, []string{"test/login.TestSecretsNowhere"}},
 	{"S4", "Escapes of terminals in what a server says", "yes", hostileBanner,
 		[]string{"internal/text/untrusted.TestClean", "internal/text.TestCleanLeavesNothingThatMovesTheCursor", "ui/logpane.TestHostileLinesFit"}},
