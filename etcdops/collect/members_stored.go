@@ -36,7 +36,7 @@ func (a *nodeAccess) readStoredMembers(ctx context.Context, f etcdops.Facts) map
 	stored := map[string]etcdops.StoredMembers{}
 	for i, n := range f.Nodes {
 		if len(lists[i]) > 0 {
-			stored[n.Node] = etcdops.StoredMembers{nodeops.CleanMembers(lists[i]), n.Log.MemberID}
+			stored[n.Node] = etcdops.StoredMembers{Members: nodeops.CleanMembers(lists[i]), MemberID: n.Log.MemberID}
 		}
 	}
 	return stored

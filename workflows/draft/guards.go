@@ -17,7 +17,7 @@ func RequireQuorumLost(in *planning.Input) guard.Rule {
 	return guard.RequireQuorumLost(in.Facts, NotTheirs(in), in.Request.Procedure == nodeops.ProcedurePractice)
 }
 
-// GuardReconciler: something else than the service may start what we stop on these nodes. A second
+// GuardReconciler checks whether something else than the service may start what we stop on these nodes. A second
 // manifest in the kubelet's folder surely does, on whatever data it finds (docs/dev/etcd.md).
 func GuardReconciler(in *planning.Input, nodes []string) guard.Rule {
 	return guard.Rule{ID: "reconciler", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
@@ -84,7 +84,7 @@ func SilentNodes(f etcdops.Facts) []string {
 	return nodes
 }
 
-// StayedAway: between the plan and the start of the new cluster a machine that was given up may
+// StayedAway checks the machines that were given up. Between the plan and the start of the new cluster one may
 // be switched on again. With others it is a majority of the old cluster, since the run has
 // stopped the rest; clients write there, and all of that would be lost. As long as no new member
 // was started the way back costs nothing. Later the new members tell the old ones to stop.

@@ -172,12 +172,17 @@ func narrowByReplay(in *planning.Input, s dataloss.Statement, oneHistory bool, g
 		s.Kind, s.UntilRevision = dataloss.Known, end
 		s.Summary = msg.M("loss.summary.known", "sum", sum, "n", end-revision, "last", end)
 	default:
-		none := stateNone(msg.M("loss.reason.complete", "sum", sum))
-		none.Details = s.Details
-		if !r.CompleteAt.IsZero() {
-			none.Complete = msg.M("replay.lost", "time", msg.Stamp(r.CompleteAt), "from", r.BaseRevision, "revision", revision)
-		}
-		return none
+		return stateComplete(in, sum, s.Details)
+	}
+	return s
+}
+
+// stateComplete says that a replay has every write, and until when.
+func stateComplete(in *planning.Input, sum msg.Msg, details []msg.Msg) dataloss.Statement {
+	s := stateNone(msg.M("loss.reason.complete", "sum", sum))
+	s.Details = details
+	if r := in.Request.Replay; !r.CompleteAt.IsZero() {
+		s.Complete = msg.M("replay.lost", "time", msg.Stamp(r.CompleteAt), "from", r.BaseRevision, "revision", in.Snapshots[0].Revision)
 	}
 	return s
 }

@@ -66,7 +66,8 @@ func WayWorks(in *planning.Input, all []string) guard.Rule {
 	}}
 }
 
-// NotRolledOut: the old data know nothing of a revision that the operator has installed since, nor of its certificates.
+// NotRolledOut checks that the operator has rolled out nothing since the run.
+// The old data know nothing of a later revision, nor of its certificates.
 func NotRolledOut(in *planning.Input) guard.Rule {
 	return guard.Rule{ID: "not-rolled-out", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
 		for _, n := range query.Nodes(f, in.Undone.BegunOn(planning.StepStop)) {

@@ -11,7 +11,7 @@ import (
 	"github.com/novatui/novatui/workflows/query"
 )
 
-// OldCertsValid: what a rollback puts back must still be of use.
+// OldCertsValid requires that what a rollback puts back is still of use.
 func OldCertsValid(in *planning.Input) guard.Rule {
 	return guard.Rule{ID: "old-certs-valid", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
 		for _, r := range RenewedCerts(in) {

@@ -44,7 +44,8 @@ func rollbackGuards(in *planning.Input) []guard.Rule {
 	return rules
 }
 
-// RequirePossible: a member that was removed can never come back with its old
+// RequirePossible refuses a run that is past its point of no return.
+// A member that was removed can never come back with its old
 // data, so a rejoin is taken back only while its membership stands, confirmed
 // by quorum. Where the member was in no membership to begin with, the point is
 // that it was added.
@@ -117,7 +118,7 @@ func MembershipChange(in *planning.Input, f etcdops.Facts, node string) string {
 	return ""
 }
 
-// OldDataThere: what the run set aside lies where it put it, or never left its
+// OldDataThere requires that what the run set aside lies where it put it, or never left its
 // place. Anything else means that somebody moved it since.
 func OldDataThere(in *planning.Input) guard.Rule {
 	return guard.Rule{ID: "old-data-there", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
@@ -152,7 +153,7 @@ func dirNow(n nodeops.NodeFacts, d nodeops.DirFacts) nodeops.DirFacts {
 	return n.Data
 }
 
-// EnvOurs: the env file is as it was, or exactly as the run wrote it. What
+// EnvOurs requires that the env file is as it was, or exactly as the run wrote it. What
 // somebody else changed in it since must not be thrown away.
 func EnvOurs(in *planning.Input) guard.Rule {
 	return guard.Rule{ID: "env-ours", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
@@ -176,7 +177,7 @@ func EnvOurs(in *planning.Input) guard.Rule {
 	}}
 }
 
-// LaterChanges: a later run has set something aside or written the env file on
+// LaterChanges checks whether a later run has set something aside or written the env file on
 // a node of this run. Taking back the earlier one would undo half of both.
 func LaterChanges(in *planning.Input) guard.Rule {
 	return guard.Rule{ID: "later-changes", Evaluate: func(f etcdops.Facts, _ etcdops.Verdict) guard.Result {
@@ -193,7 +194,7 @@ func LaterChanges(in *planning.Input) guard.Rule {
 	}}
 }
 
-// RequireHealthy: a member that a restart, or its new address, made healthy is not stopped
+// RequireHealthy keeps a member that a restart, or its new address, made healthy from being stopped
 // again.
 func RequireHealthy(in *planning.Input) guard.Rule {
 	return guard.Rule{ID: "rollback-healthy", Evaluate: func(_ etcdops.Facts, v etcdops.Verdict) guard.Result {
@@ -212,7 +213,7 @@ func RequireHealthy(in *planning.Input) guard.Rule {
 	}}
 }
 
-// CheckServing: a cluster that works now and did not work before the run is
+// CheckServing asks before a cluster that works now and did not work before the run is
 // taken down. That is a decision about a service, not about data, which stay:
 // it must be typed. An empty cluster does come back up, which can harm the workloads.
 func CheckServing(in *planning.Input) guard.Rule {
@@ -232,7 +233,8 @@ func CheckServing(in *planning.Input) guard.Rule {
 	}}
 }
 
-// CheckWrites: clients may have written into the restored cluster since it
+// CheckWrites asks before the writes since the restore are given up.
+// Clients may have written into the restored cluster since it
 // was started. Nobody can tell by its revision alone (a lease that runs out
 // writes too), so it counts as written to. The writes stay on disk and leave
 // service, like those that newer-data-exists and restore-while-quorum speak of:
@@ -253,7 +255,7 @@ func CheckWrites(in *planning.Input) guard.Rule {
 	}}
 }
 
-// OldDataBack: nothing old starts before the data of every node are back, and
+// OldDataBack requires that nothing old starts before the data of every node are back, and
 // nothing restored is left in place. One node that came up with the restored
 // data beside two with the old would be a second cluster.
 func OldDataBack(in *planning.Input) guard.Rule {
