@@ -3,6 +3,8 @@
 GOLANGCI_LINT = github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
 GOVULNCHECK = golang.org/x/vuln/cmd/govulncheck@v1.11.0
 GOSEC_SINCE = 0df1983a
+# Past its limit of renames, git takes each moved file for a new one.
+ALL_RENAMES = GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=diff.renameLimit GIT_CONFIG_VALUE_0=0
 # It decides which tests run together: test/testrun/selection.go and release.go.
 TESTRUN = go run ./test/testrun
 
@@ -102,7 +104,7 @@ healthy-logs: need-hosts ## keep the whole logs of clusters that end healthy, fo
 lint: ## golangci-lint, and gosec on newer code (the first run builds it, which takes minutes)
 	go run $(GOLANGCI_LINT) run ./...
 	@git cat-file -e $(GOSEC_SINCE) 2>/dev/null || { echo 'make lint: gosec needs commit $(GOSEC_SINCE); run git fetch --unshallow' >&2; exit 1; }
-	go run $(GOLANGCI_LINT) run --config .golangci.gosec.yml --new-from-rev $(GOSEC_SINCE) ./...
+	$(ALL_RENAMES) go run $(GOLANGCI_LINT) run --config .golangci.gosec.yml --new-from-rev $(GOSEC_SINCE) ./...
 
 .PHONY: vulncheck
 vulncheck: ## look for known vulnerabilities in what is imported (needs Go's vulnerability database)
