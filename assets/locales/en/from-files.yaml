@@ -3,7 +3,7 @@ files.nothing: "No etcd data, etcdctl output or log of the control plane was fou
 files.hint: "pass a data directory, etcd's logs, a must-gather, or an archive of them"
 files.journal: "{{.path}}: a binary systemd journal. Convert it to text: `journalctl --file {{.file}} -o short-iso > node.log`"
 files.as-of: "Diagnosis from files{{if .time}}{{if .modified}} last modified{{else}}, as of{{end}} {{.time}}{{end}}."
-files.headline: "{{if .symptom}}Symptom{{else}}Cause{{end}}: {{.title}}{{if .members}} (in the files of {{.members}}){{end}}."
+files.headline: "{{if .symptom}}Symptom{{else if .possible}}Possible cause{{else}}Cause{{end}}: {{.title}}{{if .members}} (in the files of {{.members}}){{end}}."
 files.headline.unhealthy: "The health check failed for {{.members}}. The files do not show why."
 files.headline.none: "No cause was found in these files. That does not mean the cluster is healthy.{{if .earlier}} See the earlier errors below.{{end}}"
 files.member: "{{if .file}}File{{else}}Member{{end}} {{.name}}{{if .id}}, ID {{.id}}{{end}}{{if .version}}, etcd {{.version}}{{end}}"

@@ -3,7 +3,7 @@ files.nothing: "В этих файлах не найдены ни данные e
 files.hint: "укажите каталог данных, логи etcd, must-gather или архив с ними"
 files.journal: "{{.path}}: двоичный файл journald. Преобразуйте его в текст: `journalctl --file {{.file}} -o short-iso > node.log`"
 files.as-of: "Диагностика по файлам{{if .time}}{{if .modified}}, изменённым{{else}}, состояние на{{end}} {{.time}}{{end}}."
-files.headline: "{{if .symptom}}Симптом{{else}}Причина{{end}}: {{.title}}{{if .members}} (по файлам {{.members}}){{end}}."
+files.headline: "{{if .symptom}}Симптом{{else if .possible}}Возможная причина{{else}}Причина{{end}}: {{.title}}{{if .members}} (по файлам {{.members}}){{end}}."
 files.headline.unhealthy: "Проверка исправности не пройдена: {{.members}}. Причина по файлам не видна."
 files.headline.none: "Причина сбоя в этих файлах не найдена. Это не значит, что кластер исправен.{{if .earlier}} Ниже приведены более ранние ошибки.{{end}}"
 files.member: "{{if .file}}Файл{{else}}Участник{{end}} {{.name}}{{if .id}}, ID {{.id}}{{end}}{{if .version}}, etcd {{.version}}{{end}}"

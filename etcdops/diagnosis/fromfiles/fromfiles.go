@@ -214,7 +214,8 @@ func addGroup(list []CauseGroup, g CauseGroup) []CauseGroup {
 func (r *reader) chooseHeadline() msg.Msg {
 	if len(r.Current) > 0 {
 		f := r.Current[0]
-		return msg.M("files.headline", "symptom", f.IsSymptom(), "title", f.Causes[0].Title, "members", f.Members)
+		lead := f.Causes[0]
+		return msg.M("files.headline", "symptom", f.IsSymptom(), "possible", lead.Confidence == etcdops.Possible, "title", lead.Title, "members", f.Members)
 	}
 	if names := r.listNames(func(m *Member) bool { return m.Health != nil && !m.Health.Healthy }); len(names) > 0 {
 		return msg.M("files.headline.unhealthy", "members", names)

@@ -175,3 +175,16 @@ func TestAlarmInAMustGatherGetsNoCommandsForKubeadm(t *testing.T) {
 		t.Errorf("got %+v, %v", d.Current, err)
 	}
 }
+
+func TestHeadlineIsNoSurerThanItsCause(t *testing.T) {
+	const quota = "$ etcdctl put a b\nError: etcdserver: mvcc: database space exceeded\n"
+	const disk = "$ etcdctl defrag\nFailed to defragment etcd member[127.0.0.1:2379] " +
+		"(rpc error: code = Unknown desc = write /var/lib/etcd/member/snap/db.tmp.1: no space left on device)\n"
+	for text, want := range map[string]string{quota: "Cause: ", quota + disk: "Possible cause: "} {
+		d, err := diagnosePaths(t, writeFiles(t, map[string]string{"tried.log": text}))
+		testkit.Must(t, err)
+		if got := msg.New("en").S(d.Headline); !strings.HasPrefix(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
