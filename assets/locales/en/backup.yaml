@@ -50,7 +50,7 @@ backup.cause.crlf: "{{.path}}: not restorable. A terminal (ssh -t, kubectl exec 
 backup.cause.text-before: "{{.path}}: not restorable. There is text before the data, such as a message from ssh -t or kubectl exec -t. Copy it again without -t."
 backup.cause.text-after: "{{.path}}: not restorable. There is text after the data, such as a message from ssh -t or kubectl exec -t. Copy it again without -t."
 backup.cause.zeros-after: "{{.path}}: not restorable as it is. Its checksum is correct, but zeros follow it, as after a write in fixed blocks. Copy it again without padding."
-backup.cause.data-after: "{{.path}}: not verified. Other data, such as the zeros of a write in fixed blocks, follows the end of the compressed stream. Decompress the file with the program that made it, and verify the result."
+backup.cause.data-after: "{{.path}}: not verified. Other data, such as the zeros of a write in fixed blocks, follows the end of the compressed stream. Decompress the file to standard output with the program that made it, even if that ends with an error, and verify the result."
 backup.cause.utf-16: "{{.path}}: not restorable. It was converted to UTF-16 text, as > does in Windows PowerShell. Copy it again with scp."
 backup.cause.error-page: "{{.path}}: not a backup. It is an HTML or XML error page: the download failed. Open it to read the server's error, and download the backup again."
 backup.cause.text: "{{.path}}: not restorable. It is a text file, not an etcd database. If a command wrote it, it may hold that command's error message."
