@@ -62,7 +62,7 @@ func BenchmarkDiffOfFewKeys(b *testing.B) {
 }
 
 func findProgram(b *testing.B) string {
-	const program = "../../bin/novatui"
+	const program = "../../../bin/novatui"
 	if _, err := os.Stat(program); err != nil {
 		b.Skip("make build first: ", err)
 	}

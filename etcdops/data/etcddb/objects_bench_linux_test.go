@@ -11,7 +11,7 @@ import (
 // BenchmarkMillionKeys runs `snapshot get` of one object (at most 2 s and 150 MB) and `snapshot show` (200 MB) on a snapshot
 // of a million ConfigMaps. The memory is the kernel's peak, with the pages of the mapped file.
 func BenchmarkMillionKeys(b *testing.B) {
-	const program = "../../bin/novatui"
+	const program = "../../../bin/novatui"
 	if _, err := os.Stat(program); err != nil {
 		b.Skip("make build first: ", err)
 	}
