@@ -94,9 +94,9 @@ func TestEarlierVersionsAreRolledBack(t *testing.T) {
 				keys := c.Break(t, w)
 				for _, point := range points {
 					w.switchVersion(t, program)
-					run, before := w.begin(t, point)
+					procedure, before := w.applyUntil(t, point)
 					w.switchVersion(t, programs.lab)
-					w.undo(t, run, before)
+					w.undo(t, w.last(t, procedure).ID, before)
 				}
 				suite.Apply(t, w, nil, suite.Plan(t, w, suite.Diagnose(t, w)))
 				c.Proved(t, w, keys)

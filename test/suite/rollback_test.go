@@ -173,6 +173,13 @@ func (w *labWorld) call(t *testing.T, env []string, args ...string) suite.Answer
 // ends well). It gives the run and the nodes as they were before it.
 func (w *labWorld) begin(t *testing.T, point string) (run string, before map[string]seen) {
 	t.Helper()
+	procedure, before := w.applyUntil(t, point)
+	return w.last(t, procedure).ID, before
+}
+
+// applyUntil is begin without asking for the run, which the oldest version has no command history for.
+func (w *labWorld) applyUntil(t *testing.T, point string) (procedure string, before map[string]seen) {
+	t.Helper()
 	d := suite.Diagnose(t, w)
 	file := suite.Plan(t, w, d)
 	before = w.look(t)
@@ -180,7 +187,7 @@ func (w *labWorld) begin(t *testing.T, point string) (run string, before map[str
 	if point == "" && a.Exit != 0 || point != "" && !a.WasKilled() {
 		t.Fatalf("apply until %q: exit %d\n%s\n%s", point, a.Exit, a.Stdout, a.Stderr)
 	}
-	return w.last(t, d.Recommended.Procedure).ID, before
+	return d.Recommended.Procedure, before
 }
 
 // undo rolls a run back and compares the nodes with what they were.
