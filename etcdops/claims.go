@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane/change"
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
@@ -116,6 +118,27 @@ type KubernetesNode struct {
 	LastChange FileChange `json:"last_change,omitzero"`
 	// Differences are where the node differs from all its peers.
 	Differences []Difference `json:"differences,omitempty"`
+	// Changes are where its files differ from those that have served, the newest first, if they were collected.
+	Changes []change.File `json:"-"`
+}
+
+// Serves reports whether all the programs that the node has were seen to work.
+func (n KubernetesNode) Serves() bool {
+	return n.BrokenLayer == "" && len(n.Layers) > 0 && !slices.ContainsFunc(controlplane.StaticPods(), func(name string) bool {
+		return n.Layers[FindLayer(name)] == ClaimUnknown
+	})
+}
+
+// FindLayer returns the layer of a static pod, the kubelet or a container runtime. /etc/hosts leads to the load balancer.
+func FindLayer(program string) Layer {
+	layer := Layer(strings.TrimPrefix(program, "kube-"))
+	switch {
+	case program == change.Host:
+		return LayerLoadBalancer
+	case slices.Contains(Layers(), layer):
+		return layer
+	}
+	return LayerRuntime
 }
 
 // FileChange is when a file was last written, moved or removed, by the operator's clock.
@@ -143,11 +166,21 @@ func (d Difference) Describe() msg.Msg {
 	return msg.M("evidence.differs", "what", strings.TrimSpace(d.Path+" "+d.Setting), "value", d.Value, "peer", d.Peer, "theirs", d.PeerValue)
 }
 
-// ListChanges returns the node's last change and its first differences, a line for each.
+// ListEdits returns the node's newest differences from what has served, a line for each file.
+func (n KubernetesNode) ListEdits() []msg.Msg {
+	const most = 2
+	var lines []msg.Msg
+	for _, c := range n.Changes[:min(len(n.Changes), most)] {
+		lines = append(lines, msg.M("change.on-node", "node", n.Node, "change", c.Describe(), "lines", c.Summarize()))
+	}
+	return lines
+}
+
+// ListChanges returns the node's edits or else its last change, and its first differences from its peers, a line for each.
 func (n KubernetesNode) ListChanges() []msg.Msg {
 	const most = 3
-	var lines []msg.Msg
-	if c := n.LastChange; c.Path != "" {
+	lines := n.ListEdits()
+	if c := n.LastChange; c.Path != "" && len(lines) == 0 {
 		lines = append(lines, msg.M("plane.last-change", "node", n.Node, "path", c.Path, "time", msg.Stamp(c.Time)))
 	}
 	for _, d := range n.Differences[:min(len(n.Differences), most)] {

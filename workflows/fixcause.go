@@ -26,6 +26,7 @@ func fixCause(pl *draft.Planner, r planning.Request) (engine.Plan, error) {
 	p.Kept(msg.M("fix.kept", "dir", fixcause.KeepDir(pl.In, r.Nodes[0], r.Tag)))
 	masks := slices.ContainsFunc(listSideEffects(pl.In), func(e sideeffect.Effect) bool { return e.Kind == sideeffect.MaskedUnit })
 	p.WayBack(msg.M("fix.way-back", "held", fixcause.KeepsEtcdDown(pl.In.Verdict, r.Nodes), "masks", masks))
+	p.Diffs(fixcause.ListDiffs(pl.In.Verdict, r.Nodes))
 	p.Guards(fixcause.ListGuards(pl.In, r.Nodes)...)
 	p.Stages = fixcause.Steps{Builder: pl.Builder}.BuildStages()
 	return p.Finish()
@@ -39,4 +40,12 @@ func listFixable(f etcdops.Facts, v etcdops.Verdict) []string {
 		return nil
 	}
 	return fixcause.FilterFixable(v, v.Recommended.Nodes)
+}
+
+// ListUndoneEdits says which edits a completed fix-cause has undone.
+func (o Opened) ListUndoneEdits(state engine.State) []msg.Msg {
+	if o.Request.Procedure != nodeops.ProcedureFixCause {
+		return nil
+	}
+	return fixcause.ListUndoneEdits(o.input(), state)
 }

@@ -42,6 +42,9 @@ func TestFixStartsNoEtcdThatMustStayDown(t *testing.T) {
 		"no WAL":  {func(_ *etcdops.Facts, v *etcdops.Verdict) { v.Members[1].LogGone = true }, "log-gone"},
 		"fenced":  {func(f *etcdops.Facts, _ *etcdops.Verdict) { f.Members = f.Members[:1] }, "fix-one-cluster"},
 		"a split": {func(_ *etcdops.Facts, v *etcdops.Verdict) { v.State = etcdops.ClusterSplit }, "fix-one-cluster"},
+		"forced by a variable": {func(f *etcdops.Facts, _ *etcdops.Verdict) {
+			f.Nodes[1].Env.Values = map[string]string{"ETCD_FORCE_NEW_CLUSTER": "true"}
+		}, "fix-one-cluster"},
 		"forced": {func(f *etcdops.Facts, _ *etcdops.Verdict) {
 			f.ControlPlane.Nodes[0].Manifests[0].Flags = []controlplane.Flag{{Name: "force-new-cluster"}}
 		}, "fix-one-cluster"},

@@ -26,6 +26,8 @@ type Next struct {
 	IsUnexplained bool
 	// NeedsPerson means that all that is left are certain causes for which there is no plan, so waiting changes nothing.
 	NeedsPerson bool
+	// AwaitsPods means that a webhook refuses writes. After a fix, its pods may only be starting.
+	AwaitsPods bool
 }
 
 // IsRunnable reports whether there is a procedure to run.
@@ -49,7 +51,7 @@ func ChooseNext(v etcdops.Verdict, assessed []Assessed) Next {
 	}
 	next := Next{Procedure: r.Procedure, Nodes: r.Nodes}
 	if r.Procedure == nodeops.ProcedureFixCause {
-		next.Nodes = a.Nodes
+		next.Nodes, next.AwaitsPods = a.Nodes, slices.IndexFunc(v.Causes, isRefusal) == 0
 	}
 	next.Key = fmt.Sprint(r.Procedure, next.Nodes, causes)
 	if ScopeOf(r.Procedure) == AllNodes {
@@ -63,7 +65,9 @@ func DescribeWorking(v etcdops.Verdict, isRepaired bool) msg.Msg {
 	works := v.Kubernetes.State == etcdops.KubernetesWorking
 	said := msg.M("fix.loop.works", "repaired", isRepaired, "kubernetes", works, "unverified", isRepaired && works && v.Kubernetes.Deploys != etcdops.ClaimWorking)
 	// kubectl on a node is how the operator will check the result.
-	broken := slices.DeleteFunc(slices.Clone(v.Threats), func(m msg.Msg) bool { return m.ID != "threat.stale-kubeconfig" && m.ID != "threat.stale-lease" })
+	broken := slices.DeleteFunc(slices.Clone(v.Threats), func(m msg.Msg) bool {
+		return !slices.Contains([]string{"threat.stale-kubeconfig", "threat.stale-lease", "threat.upgrade-interrupted"}, m.ID)
+	})
 	return draft.JoinSentences(append([]msg.Msg{said}, broken...)...)
 }
 
@@ -78,7 +82,7 @@ func listRootCauses(v etcdops.Verdict) []string {
 	var causes []string
 	for _, c := range v.Causes {
 		if c.IsRoot() && c.Confidence != etcdops.Possible && c.ID != "healthy" {
-			causes = append(causes, c.Node+": "+msg.New("en").S(c.Title))
+			causes = append(causes, fmt.Sprint(c.Node, ": ", msg.New("en").S(c.Title), c.ListBlamed()))
 		}
 	}
 	for _, m := range v.Members {
@@ -90,11 +94,13 @@ func listRootCauses(v etcdops.Verdict) []string {
 	return causes
 }
 
+func isRefusal(c etcdops.Cause) bool { return c.ID == "write-refused" }
+
 // isSettling reports whether anything in a diagnosis may end by itself, as it does while components start.
 func isSettling(v etcdops.Verdict) bool {
 	mayEnd := func(c etcdops.Cause) bool {
 		// A webhook that refuses writes may run in a pod that is starting.
-		return c.IsRoot() && (c.Symptom || c.Confidence == etcdops.Likely || c.ID == "write-refused")
+		return c.IsRoot() && (c.Symptom || c.Confidence == etcdops.Likely || isRefusal(c))
 	}
 	// A crash loop counts as starting too, but has a cause.
 	isStarting := func(m etcdops.MemberVerdict) bool {
@@ -211,6 +217,6 @@ func (l *Loop) shouldWait(next Next) bool {
 		}
 		return next.MayPass || next.IsUnexplained && l.unexplained <= maxUnexplained
 	}
-	isConclusive := next.NeedsPerson || next.IsRunnable() && !slices.Contains(l.tried, next.Key)
+	isConclusive := next.NeedsPerson || next.IsRunnable() && !next.AwaitsPods && !slices.Contains(l.tried, next.Key)
 	return !isConclusive || next.Key != l.lastKey
 }

@@ -10,6 +10,7 @@ package workflows
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -132,6 +133,9 @@ func Reapply(ctx context.Context, site draft.Site, f etcdops.Facts, v etcdops.Ve
 	}
 	v.NoWritesSince = DateOutage(o.Before, planning.Stored{Facts: f, Verdict: v})
 	fresh, err := buildKnowing(ctx, site, f, v, r, o.Before)
+	if r.Procedure == nodeops.ProcedureFixCause && errors.Is(err, draft.ErrRequest) { // Its cause is gone, if only between two crashes.
+		return engine.Plan{}, engine.ErrPlanStale
+	}
 	if err != nil {
 		return engine.Plan{}, err
 	}

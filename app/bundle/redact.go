@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane/change"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/distro"
 	"github.com/novatui/novatui/etcdops/logs/etcdlog"
@@ -118,5 +119,6 @@ func listSecretHashes(b *Bundle) (hashes []string) {
 	visitAll(b, func(d *distro.Facts) { hashes = append(hashes, d.TokenHash, d.ConfiguredTokenHash) })
 	visitAll(b, func(d *etcddb.Distro) { hashes = append(hashes, d.TokenHashes...) })
 	visitAll(b, func(env *etcdconf.EnvFacts) { hashes = append(hashes, env.SHA256) })
+	visitAll(b, func(basis *change.Basis) { hashes = append(hashes, basis.Sum, basis.ReferenceSum) })
 	return hashes
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/app/output/causechain"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/controlplane/action"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/remote"
 )
@@ -76,6 +77,10 @@ func (p causePrinter) writeCause(c rootCause) {
 	}
 	p.writeUnexplained(c.unexplained)
 	p.writeFix(c.Fix)
+	// The command of a trial makes a plan, which refuses a side effect until it has the phrase.
+	if c.Trial != nil && len(c.Commands) > 0 && slices.ContainsFunc(c.Actions, func(a action.Action) bool { return len(a.SideEffects) > 0 }) {
+		p.writeItems("  ", msg.M("cmd.diagnose.next-confirm"))
+	}
 }
 
 func (p causePrinter) writeHeading(c rootCause) {

@@ -9,13 +9,13 @@ import (
 	"github.com/novatui/novatui/remote"
 )
 
-// formatChanges returns each node's last change and where it differs from its peers, while something is broken.
-// The lines are not wrapped, so that their paths can be copied.
-func formatChanges(k etcdops.KubernetesVerdict, pr *msg.Printer) string {
+// formatChanges returns what list says of each node's files, while something is broken. The lines are not wrapped, so that
+// their paths can be copied.
+func formatChanges(k etcdops.KubernetesVerdict, list func(etcdops.KubernetesNode) []msg.Msg, pr *msg.Printer) string {
 	var b strings.Builder
 	var changes []msg.Msg
 	for _, n := range k.Nodes {
-		changes = append(changes, n.ListChanges()...)
+		changes = append(changes, list(n)...)
 	}
 	changes, _ = pernode.Merge(changes)
 	for _, line := range changes {

@@ -34,7 +34,7 @@ func (c Console) WriteDiagnosis(d Diagnosis) error {
 	writeOthers(&b, d, pr)
 	b.WriteString("\n" + c.formatTable(c.buildMembersTable(d.Members)))
 	if len(d.Kubernetes.ShownLayers()) > 0 {
-		b.WriteString("\n" + c.formatTable(c.buildLayersTable(d.Kubernetes)) + formatChanges(d.Kubernetes, pr))
+		b.WriteString("\n" + c.formatTable(c.buildLayersTable(d.Kubernetes)) + formatChanges(d.Kubernetes, etcdops.KubernetesNode.ListChanges, pr))
 	}
 	writeProblems(&b, d)
 	writeStarVault(&b, d.StarVault)

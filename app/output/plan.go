@@ -57,6 +57,13 @@ func WriteTerms(b *strings.Builder, plan engine.Plan, pr *msg.Printer) {
 
 // writeCourse prints how long a plan takes, what it keeps, and the way back.
 func writeCourse(b *strings.Builder, plan engine.Plan, pr *msg.Printer, omitsSteps bool) {
+	for _, d := range plan.Diffs {
+		b.WriteString(Wrap(pr.S(d.Title), "", Width) + "\n")
+		for _, line := range d.ListShown() {
+			b.WriteString("  " + remote.Clean(line) + "\n")
+		}
+		b.WriteString("\n")
+	}
 	b.WriteString(Wrap(pr.T("cmd.plan.size", "stages", pr.T("cmd.plan.stages", "n", len(plan.Stages)),
 		"seconds", int(plan.Estimate), "omitted", omitsSteps), "", Width) + "\n")
 	for _, m := range []msg.Msg{plan.Kept, describeNoReturn(plan), plan.WayBack, plan.Afterwards} {

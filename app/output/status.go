@@ -168,6 +168,7 @@ func (c Console) formatMembers(d Diagnosis, pr *msg.Printer) string {
 // formatNotes returns what needs attention beside the cause, and where the rest is.
 func formatNotes(d Diagnosis, pr *msg.Printer) string {
 	var b strings.Builder
+	b.WriteString(formatChanges(d.Kubernetes, etcdops.KubernetesNode.ListEdits, pr))
 	writeStarVault(&b, d.StarVault)
 	writePotentialLoss(&b, d)
 	writeThreats(&b, d, pr)

@@ -71,6 +71,7 @@ func (d *Desk) Collect(ctx context.Context) (etcdops.Facts, etcdops.Verdict, []w
 	if err != nil {
 		return f, v, nil, err
 	}
+	d.RecordBaseline(ctx, f, v)
 	v, assessed := d.Advise(f, v)
 	return f, v, assessed, nil
 }

@@ -143,9 +143,12 @@ func (p *prober) dateOutage(f etcdops.Facts, v etcdops.Verdict) etcdops.Verdict 
 func (p *prober) diagnose(ctx context.Context) (etcdops.Facts, etcdops.Verdict, error) {
 	f, v, err := p.diagnoseOnce(ctx)
 	if err == nil && mayBeWipedSinceProbe(f) {
-		return p.diagnoseOnce(ctx)
+		f, v, err = p.diagnoseOnce(ctx)
 	}
-	return f, v, err
+	if err != nil {
+		return f, v, err
+	}
+	return p.withChanges(ctx, f, v)
 }
 
 // mayBeWipedSinceProbe reports whether the probe saw a WAL where the later search found only the database that a failed

@@ -65,6 +65,7 @@ func (s Saver) save(ctx context.Context, path string, allowEmpty bool) (from str
 		from = origin.Node
 		return origin, err
 	})
+	s.prober.recordBaseline(ctx, facts, verdict)
 	return from, x, err
 }
 

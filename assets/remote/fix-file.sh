@@ -1,12 +1,14 @@
 # fix-file.sh WHAT KEEP FILE ARGUMENT…: replaces or removes a file of the control plane, so that it can be put back.
 # KEEP is a directory for this one change. It gets the earlier file as "old", and in "before" and "after" the states of FILE.
 #   edit SCRIPT            applies a sed script
+#   patch SUM REFERENCE REFERENCE-SUM OWNER MODE PIECE…   puts the file together from pieces: f:START:END of itself, r:START:END
+#                          of REFERENCE, and t:TEXT. Both must have their SHA-256. Without SUM the file must be missing.
 #   receive SCRIPT DATA OWNER   stores what "send" has printed on a peer, with the script applied. DATA, if given, must have
 #                          a WAL with the metadata OWNER, in hexadecimal.
 #   issue KUBEADM WORD…    has kubeadm write a kubeconfig. A FILE that ends in .pem gets the certificate and key of the kubelet's.
 #   link TARGET            makes it a symbolic link
 #   take SOURCE TAG        copies SOURCE here. Its image must have TAG, if that is given.
-#   remove
+#   remove [SUM]
 #   back                   puts the earlier file back, and keeps the replaced one as "undone"
 #   check, check-back      change nothing; status 4 means "not yet"
 #   preview SCRIPT         prints the file with the script applied
@@ -61,6 +63,20 @@ commit() {
 	settle "${file%/*}"
 }
 
+require_sum() { [ "$(describe "$1")" = "${2:-absent}" ] || refuse "$1 was changed since the plan was made"; }
+
+print_pieces() {
+	for piece in "$@"; do
+		from=$file span=${piece#?:}
+		case $piece in
+			t:*) printf '%s' "$span" || return 1; continue ;;
+			r:*) from=$reference ;;
+		esac
+		if [ "${span#*:}" = end ]; then tail -c "+$((${span%:*} + 1))" -- "$from"
+		else head -c "${span#*:}" -- "$from" | tail -c "+$((${span%:*} + 1))"; fi || return 1
+	done
+}
+
 case $file in *.pem) issued=$keep/issued/kubelet.conf ;; *) issued=$keep/issued/${file##*/} ;; esac
 # They are copies, and may hold a key.
 clear_temporary() { rm -f -- "$new" "$keep/received" "$issued"; }
@@ -98,6 +114,15 @@ case $what in
 		{ cp -p -- "$file" "$new" && sed -e "$1" "$file" >"$new"; } || fail "editing $file"
 		[ "$(sum "$new")" != "$(sum "$file")" ] || refuse "the edit changes nothing in $file"
 		;;
+	patch)
+		require_sum "$file" "$1"
+		reference=$2 owner=$4 mode=$5
+		if [ -n "$reference" ]; then require_sum "$reference" "$3"; fi
+		shift 5
+		(umask 022 && mkdir -p -- "${file%/*}") || fail "mkdir ${file%/*}"
+		print_pieces "$@" >"$new" || fail "writing $new"
+		{ chown -- "$owner" "$new" && chmod -- "$mode" "$new"; } || fail "giving $new to $owner"
+		;;
 	receive)
 		read -r want owner mode || fail 'the peer has sent nothing'
 		cat >"$keep/received" || fail "writing $keep/received"
@@ -121,7 +146,10 @@ case $what in
 		[ -z "$2" ] || grep 'image:' "$1" | grep -qF ":$2" || refuse "$1 is not of version $2, which the node's other components have"
 		cp -p -- "$1" "$new" || fail "cp $1"
 		;;
-	remove) [ -f "$file" ] || refuse "$file does not exist" ;;
+	remove)
+		[ -f "$file" ] || refuse "$file does not exist"
+		if [ "$#" != 0 ]; then require_sum "$file" "$1"; fi
+		;;
 	*) refuse "unknown operation $what" ;;
 esac
 before=$(describe "$file")

@@ -15,7 +15,6 @@ printf 'now=%s\n' "$(date +%s)"
 awk 'NR > 1 && NR < 10 { all = all " " $1 } END { print "swap=" all }' "$root/proc/swaps" 2>/dev/null
 if grep -qs '^[^#].*[[:space:]]swap[[:space:]]' "$root/etc/fstab"; then echo 'fstab_swap=1'; fi
 if grep -qs '^[[:space:]]*disabled_plugins.*cri"' "$root/etc/containerd/config.toml"; then echo 'cri_disabled=1'; fi
-printf 'kubeadm_flags=%s\n' "$(grep -so -e '--[a-z0-9-]*=' "$root/var/lib/kubelet/kubeadm-flags.env" | tr '=\n' '  ')"
 
 echo '@units'
 lim 5 systemctl show haproxy.service keepalived.service nginx.service --no-pager \

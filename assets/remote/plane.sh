@@ -98,6 +98,25 @@ report_usual_files() {
 	report_files "$@"
 }
 
+# report_upgrade: kubeadm removes its directory of new manifests when it succeeds, and its own rollback changes the backup
+# last. So such a directory that is no older than the last backup is of an upgrade that runs or was killed.
+report_upgrade() {
+	backup='' left='' running=''
+	for d in "$kube"/tmp/kubeadm-backup-manifests-*; do backup=$d; done
+	for d in "$kube"/tmp/kubeadm-upgraded-manifests*; do
+		if [ -d "$d" ] && [ -d "$backup" ] && [ -z "$(find "$backup" -prune -newer "$d")" ]; then left=$d; fi
+	done
+	if [ -z "$root" ] && [ -d "$backup" ]; then
+		for pid in $(printf '%s\n' "$process_table" | awk '$3 ~ /(^|\/)kubeadm$/ && / upgrade / && $2 !~ /^Z/ { print $1 }'); do
+			read_cgroup "$pid"
+			if started_by_admin "$pid"; then running=1; fi
+		done
+	fi
+	[ -n "$left$running" ] || return 0
+	printf '@upgrade\nrunning=%s\nkubeadm=%s\n' "$running" "$(lim 5 kubeadm version -o short 2>/dev/null)"
+	grep -hs '^ *image: .*kube-' "$backup"/*.yaml "${left:-$backup}"/*.yaml | head -n 20 | sed 's/^ *image: */|/'
+}
+
 echo '@begin'
 pod_dirs
 if [ -d "$manifests" ] || have kubeadm; then
@@ -112,6 +131,7 @@ if [ -d "$manifests" ] || have kubeadm; then
 	report_component kube-apiserver "$kube/pki/apiserver.crt"
 	report_component kube-controller-manager "$kube/controller-manager.conf"
 	report_component kube-scheduler "$kube/scheduler.conf"
+	report_upgrade
 	report_usual_files
 	send_file admin "$kube/admin.conf"
 	echo '@host'

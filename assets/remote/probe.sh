@@ -505,7 +505,7 @@ rest() {
 
 	part runs
 	for f in "$root"/var/lib/novatui/*; do
-		case ${f##*/} in bin | tmp) continue ;; esac # novatui itself, and what it unpacks to look at
+		case ${f##*/} in bin | tmp | baseline) continue ;; esac # the agent, what it unpacks, and the record
 		if [ -d "$f" ]; then printf '%s\n' "$f"; fi
 	done
 

@@ -74,6 +74,9 @@ func (o *diagnoseOptions) diagnoseCluster(ctx context.Context) error {
 		return err
 	}
 	sayMissing(o.term, s.Inventory(), d.facts)
+	if o.isBrief {
+		s.RecordBaseline(ctx, d.facts, d.verdict)
+	}
 	if o.save != "" {
 		b, err := s.Record(ctx, d.facts, d.held, d.runs)
 		if err != nil {

@@ -68,6 +68,7 @@ var unrunExamples = []manualStep{
 	{page: "backups/nightly.md", command: "snapshot install-timer"}, // For root, it writes to this machine's /etc.
 	{page: "backups/monitoring.md", command: "diagnose"},            // an installed timer
 	{page: "incident/repair.md", command: "repair"},                 // kubeadm's control plane
+	{page: "incident/changes.md", command: "changes"},               // likewise
 	{page: "recovery/who.md", command: "who"},                       // an API server's audit log
 }
 

@@ -82,7 +82,7 @@ var schemaTypes = map[string]reflect.Type{
 	"objects": reflect.TypeFor[output.ObjectList](), "drills": reflect.TypeFor[drill.List](), "faults": reflect.TypeFor[drill.FaultList](),
 	"who": reflect.TypeFor[auditlog.Report](), "audit": reflect.TypeFor[runevents.Document](), "unseal": reflect.TypeFor[unsealJSON](),
 	"login": reflect.TypeFor[ldaplogin.Document](), "secret-access": reflect.TypeFor[runevents.Record](), "event-search": reflect.TypeFor[runevents.Timeline](),
-	"recover": reflect.TypeFor[recovered.Document](), "bundle": reflect.TypeFor[bundle.Bundle](),
+	"recover": reflect.TypeFor[recovered.Document](), "bundle": reflect.TypeFor[bundle.Bundle](), "changes": reflect.TypeFor[output.Changes](),
 }
 
 // storedSchemas are those of the files that a later version has to read.

@@ -74,6 +74,7 @@ func (o *repairLoop) repair(ctx context.Context) error {
 		case next.Works:
 			o.closeObsolete(ctx, s, d)
 			o.term.printParagraph(o.term.advicePrinter().S(workflows.DescribeWorking(d.verdict, decision == workflows.Repaired)))
+			s.RecordBaseline(ctx, d.facts, d.verdict)
 			return nil
 		case decision != workflows.RunNext:
 			return o.stop(d, stopReasons[decision])

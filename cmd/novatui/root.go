@@ -64,7 +64,8 @@ func newRoot(p *program) *cobra.Command {
 	root.AddCommand(newRepairs(term, finder, sessions)...)
 	root.AddCommand(
 		newStatus(term, sessions), newRepairLoop(term, finder, sessions), newBackup(term, sessions), newUndelete(term, sessions),
-		newDiagnose(&diagnoseOptions{term: term, sessions: sessions}), newExplain(term), newPlan(term, finder, sessions), newApply(term, sessions), newRebuild(term, sessions),
+		newDiagnose(&diagnoseOptions{term: term, sessions: sessions}), newChanges(term, sessions), newExplain(term),
+		newPlan(term, finder, sessions), newApply(term, sessions), newRebuild(term, sessions),
 		newSnapshot(term, finder, sessions), newWho(term, sessions), newStarVault(term, sessions),
 		newHistory(term, finder, sessions, runs), newWatch(term, sessions, runs), newResume(term, sessions, runs), newRollback(term, sessions, runs),
 		newReport(term, runs), newPlayback(term, runs), newEvents(term, finder, runs), newUnlock(term, sessions),

@@ -19,6 +19,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/backupfile"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/kubeobject"
+	"github.com/novatui/novatui/etcdops/data/mirrorpod"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
 	"github.com/novatui/novatui/internal/etcdutlcmd"
 	"github.com/novatui/novatui/internal/text/untrusted"
@@ -113,6 +114,8 @@ func serve(ctx context.Context, request protocol.Request, in io.Reader, out io.W
 		return r.WriteResponse(out, measured)
 	case *protocol.Members:
 		return serveMembers(ctx, r, out)
+	case *protocol.MirrorPods:
+		return serveMirrorPods(ctx, r, out)
 	case *protocol.Unpack:
 		result, err := unpack(ctx, r, in)
 		if err != nil {
@@ -133,6 +136,14 @@ func serveMembers(ctx context.Context, r *protocol.Members, out io.Writer) error
 		listed[i] = etcddb.ListedMember{ID: strconv.FormatUint(m.ID, 16), Name: m.Name, PeerURLs: m.PeerURLs, ClientURLs: m.ClientURLs, Learner: m.Learner}
 	}
 	return r.WriteResponse(out, listed)
+}
+
+func serveMirrorPods(ctx context.Context, r *protocol.MirrorPods, out io.Writer) error {
+	values, err := mirrorpod.Read(ctx, r.Query)
+	if err != nil {
+		return err
+	}
+	return r.WriteResponse(out, values)
 }
 
 func unpack(ctx context.Context, r *protocol.Unpack, in io.Reader) (string, error) {

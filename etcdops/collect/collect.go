@@ -43,6 +43,8 @@ type Collector struct {
 	closer  closerCache
 	usage   usageMeter
 
+	baselines Baselines
+
 	progress atomic.Pointer[collectProgress]
 }
 
@@ -62,6 +64,8 @@ func NewCollector(cfg nodeops.Config, nodes []remote.Node, conns Conns) *Collect
 		search: copySearch{reader: reader},
 		closer: closerCache{access: access, byNode: map[string]closer{}},
 		usage:  usageMeter{access: access},
+
+		baselines: Baselines{access: access, mirrors: map[string]mirrorReading{}},
 	}
 }
 

@@ -13,10 +13,10 @@ func (p *Probe) AskDistro(ctx context.Context, kubeconfig string) {
 	if err != nil {
 		return
 	}
-	sections, _ := splitSections(out) // none if the output is truncated
+	sections, _ := SplitSections(out) // none if the output is truncated
 	files := map[string][]byte{}
 	for _, s := range sections {
-		files[s.name], _ = s.decodeFile()
+		files[s.Name], _ = s.DecodeFile()
 	}
 	id := parseKubeconfigWith(files["admin"], files)
 	server, err := url.Parse(id.server)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/novatui/novatui/etcdops/controlplane/change"
 	"github.com/novatui/novatui/internal/lists"
 )
 
@@ -91,6 +92,11 @@ type Node struct {
 
 	// Details are collected only where a layer looks broken.
 	Details Details `json:"details,omitzero"`
+	// Changes are how its files differ from earlier versions, the best source of each file first. They are
+	// collected only where a layer looks broken, or on request.
+	Changes  []change.File   `json:"changes,omitempty"`
+	Baseline change.Baseline `json:"baseline,omitzero"`
+	Upgrade  change.Upgrade  `json:"upgrade,omitzero"`
 }
 
 // KubeletConfig holds the kubelet's settings that the diagnosis needs.
@@ -131,6 +137,9 @@ func (u Unit) Up() bool { return u.Active == "active" || u.Active == "reloading"
 
 // Down reports whether the unit exists and does not run.
 func (u Unit) Down() bool { return u.Name != "" && !u.Up() }
+
+// Program returns the unit's name without its ending.
+func (u Unit) Program() string { return strings.TrimSuffix(u.Name, ".service") }
 
 // IsMasked reports whether an administrator has forbidden any start of the unit.
 func (u Unit) IsMasked() bool { return strings.HasPrefix(u.File, "masked") }
@@ -225,7 +234,7 @@ type Details struct {
 	Swap        []string `json:"swap,omitempty"`
 	SwapInFstab bool     `json:"swap_in_fstab,omitempty"`
 	CRIDisabled bool     `json:"cri_disabled,omitempty"`
-	// KubeadmFlags names the flags in /var/lib/kubelet/kubeadm-flags.env, with their dashes.
+	// KubeadmFlags is only in the bundles and plans of earlier versions.
 	KubeadmFlags []string `json:"kubeadm_flags,omitempty"`
 	// CgroupNegotiated says that the runtime tells the kubelet which cgroup driver to use.
 	CgroupNegotiated bool `json:"cgroup_negotiated,omitempty"`

@@ -132,10 +132,10 @@ func decodeBase64(text string) []byte {
 }
 
 // parseCredentials reads a section of report_credentials.
-func parseCredentials(s section) Credentials {
-	marks, fields := parseValues(s.lines), map[string]string{}
+func parseCredentials(s Section) Credentials {
+	marks, fields := parseValues(s.Lines), map[string]string{}
 	repeated, folded := map[string]bool{}, false
-	for _, line := range s.quoted {
+	for _, line := range s.Quoted {
 		if key, value, ok := strings.Cut(strings.TrimLeft(line, " -"), ":"); ok {
 			_, repeated[key] = fields[key]
 			value, _, _ = strings.Cut(value, " #")
@@ -146,7 +146,7 @@ func parseCredentials(s section) Credentials {
 	var c Credentials
 	switch {
 	case len(fields) == 0 && marks["kubeconfig"] == "":
-		c = parsePEM([]byte(strings.Join(s.quoted, "\n")))
+		c = parsePEM([]byte(strings.Join(s.Quoted, "\n")))
 		c.Key = identifyRSAKey(marks["rsa"])
 	case repeated["client-certificate-data"], repeated["client-certificate"], folded:
 		return Credentials{Kubeconfig: &Kubeconfig{}}
@@ -185,29 +185,29 @@ func describeCert(path string, credentials Credentials) Cert {
 }
 
 // parseFiles reads the sections of report_files and report_credentials.
-func parseFiles(sections []section) (files []File, certs []Cert) {
+func parseFiles(sections []Section) (files []File, certs []Cert) {
 	credentials, halves, changed := map[string]*Credentials{}, map[string]KeyID{}, map[string]time.Time{}
 	for _, s := range sections {
-		v := parseValues(s.lines)
-		switch s.name {
+		v := parseValues(s.Lines)
+		switch s.Name {
 		case "file":
-			files = append(files, File{Path: s.arg, State: FileState(v["state"]), Changed: parseUnixTime(v["changed"])})
+			files = append(files, File{Path: s.Arg, State: FileState(v["state"]), Changed: parseUnixTime(v["changed"])})
 		case "changed":
-			for _, line := range s.quoted {
+			for _, line := range s.Quoted {
 				at, path, _ := strings.Cut(line, " ")
 				changed[path] = parseUnixTime(at)
 			}
 		case "public-half":
-			if keys := parsePEM([]byte(strings.Join(s.quoted, "\n"))).PublicKeys; len(keys) > 0 {
-				halves[s.arg] = keys[0]
+			if keys := parsePEM([]byte(strings.Join(s.Quoted, "\n"))).PublicKeys; len(keys) > 0 {
+				halves[s.Arg] = keys[0]
 			}
 		case "credential":
 			c := parseCredentials(s)
 			if len(c.Certs) > 0 || c.Corrupt || c.Kubeconfig != nil {
-				certs = append(certs, describeCert(s.arg, c))
+				certs = append(certs, describeCert(s.Arg, c))
 			}
 			if v["more"] == "" {
-				credentials[s.arg] = &c
+				credentials[s.Arg] = &c
 			}
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/agnivade/levenshtein"
 )
 
 // commonFlags are the flags that kubeadm writes, and those that operators add most often. None takes a secret.
@@ -28,10 +30,23 @@ var commonFlags = map[string]string{
 		terminated-pod-gc-threshold use-service-account-credentials`,
 	Scheduler: `authentication-kubeconfig authorization-kubeconfig bind-address config feature-gates kubeconfig
 		leader-elect profiling secure-port`,
+	Kubelet: `bootstrap-kubeconfig cloud-provider config container-runtime-endpoint hostname-override kubeconfig node-ip root-dir`,
 }
 
 // CommonFlags returns the flags of a component that are known to exist, without dashes.
 func CommonFlags(component string) []string { return strings.Fields(commonFlags[component]) }
+
+// GuessFlag returns the one flag among the known ones that a rejected flag is a typo of; empty if there is none.
+func GuessFlag(known []string, rejected string) string {
+	const mostEdits = 2
+	near := slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(known))), func(flag string) bool {
+		return levenshtein.ComputeDistance(flag, rejected) > min(mostEdits, len(flag)/4)
+	})
+	if len(near) != 1 {
+		return ""
+	}
+	return near[0]
+}
 
 // Content is what a file has to hold.
 type Content string
@@ -70,8 +85,8 @@ func findContent(setting string) Content {
 	return ""
 }
 
-// mayKeep reports whether the value of a flag is known not to be a secret.
-func mayKeep(name, value string) bool {
+// MayShow reports whether the value of a flag is known not to be a secret.
+func MayShow(name, value string) bool {
 	if strings.HasPrefix(value, "/") && findContent(name) != "" {
 		return true
 	}

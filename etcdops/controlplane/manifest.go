@@ -185,7 +185,7 @@ func readFlags(c core.Container, lines []string) []Flag {
 		if !isFlag || len(flags) == maxFlags {
 			continue
 		}
-		if !mayKeep(name, value) {
+		if !MayShow(name, value) {
 			value = ""
 		}
 		flag := Flag{Name: clip(name), Value: clip(value)}

@@ -1,10 +1,7 @@
 package controlplane
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/base64"
-	"errors"
 	"regexp"
 	"strconv"
 	"strings"
@@ -19,38 +16,7 @@ import (
 // maxText bounds every text that is kept from a node.
 const maxText = 600
 
-var errCutOff = errors.New("the output is truncated")
-
 func clip(s string) string { return untrusted.Truncate(remote.OneLine(s), maxText) }
-
-// section is a part of a script's output; see plane.sh.
-type section struct {
-	name, arg string
-	lines     []string // written by the script
-	quoted    []string // copied from a file or a log
-}
-
-func splitSections(out []byte) ([]section, error) {
-	var all []section
-	for raw := range bytes.Lines(out) {
-		line := strings.TrimRight(string(raw), "\r\n")
-		switch {
-		case line == "@begin":
-			all = []section{{}}
-		case all == nil: // the login's own output
-		case line == "@end":
-			return all, nil
-		case strings.HasPrefix(line, "@"):
-			name, arg, _ := strings.Cut(line[1:], " ")
-			all = append(all, section{name: name, arg: remote.Clean(arg)})
-		case strings.HasPrefix(line, "|"):
-			all[len(all)-1].quoted = append(all[len(all)-1].quoted, line[1:])
-		default:
-			all[len(all)-1].lines = append(all[len(all)-1].lines, line)
-		}
-	}
-	return nil, errCutOff
-}
 
 func parseValues(lines []string) map[string]string {
 	values := map[string]string{}
@@ -62,18 +28,13 @@ func parseValues(lines []string) map[string]string {
 	return values
 }
 
-func (s section) decodeFile() ([]byte, bool) {
-	content, err := base64.StdEncoding.DecodeString(strings.Join(s.lines, ""))
-	return content, err == nil
-}
-
 // parseProbe reads the output of plane.sh. The admin kubeconfig is returned apart: it holds a private key.
 func parseProbe(out []byte) (n Node, admin []byte, err error) {
-	sections, err := splitSections(out)
+	sections, err := SplitSections(out)
 	for _, s := range sections {
-		switch s.name {
+		switch s.Name {
 		case "units":
-			for _, u := range parseUnits(s.lines) {
+			for _, u := range parseUnits(s.Lines) {
 				// cri-dockerd's unit has two names, and a node may have a leftover of the one that it does not use.
 				switch {
 				case u.Name == "kubelet.service":
@@ -83,10 +44,10 @@ func parseProbe(out []byte) (n Node, admin []byte, err error) {
 				}
 			}
 		case "kubelet-flags":
-			n.KubeletFlags = parseKubeletFlags(parseValues(s.lines))
+			n.KubeletFlags = parseKubeletFlags(parseValues(s.Lines))
 		case "manifest":
-			if content, ok := s.decodeFile(); ok {
-				n.Manifests = append(n.Manifests, ParseManifest(s.arg, content))
+			if content, ok := s.DecodeFile(); ok {
+				n.Manifests = append(n.Manifests, ParseManifest(s.Arg, content))
 			}
 		case "component":
 			n.Components = append(n.Components, parseComponent(s))
@@ -95,9 +56,9 @@ func parseProbe(out []byte) (n Node, admin []byte, err error) {
 				n.Components[last].addEarlier(s)
 			}
 		case "admin":
-			admin, _ = s.decodeFile()
+			admin, _ = s.DecodeFile()
 		case "host":
-			v := parseValues(s.lines)
+			v := parseValues(s.Lines)
 			n.HasCAKey, n.SystemdCgroup = v["ca_key"] != "", v["systemd_cgroup"]
 			n.HasFrontProxyKey = v["front_proxy_key"] != ""
 			if v["kubelet_config"] != "" {
@@ -106,6 +67,7 @@ func parseProbe(out []byte) (n Node, admin []byte, err error) {
 		}
 	}
 	n.Files, n.Certs = parseFiles(sections)
+	n.Upgrade = n.parseUpgrade(sections)
 	return n, admin, err
 }
 
@@ -143,9 +105,9 @@ func parseUnits(lines []string) []Unit {
 	return units
 }
 
-func parseComponent(s section) Component {
-	v := parseValues(s.lines)
-	c := Component{Name: s.arg, Running: v["origin"] != "", ByUnit: v["origin"] == "unit", Away: v["away"], Copies: v["copies"]}
+func parseComponent(s Section) Component {
+	v := parseValues(s.Lines)
+	c := Component{Name: s.Arg, Running: v["origin"] != "", ByUnit: v["origin"] == "unit", Away: v["away"], Copies: v["copies"]}
 	var err error
 	if c.AgeSeconds, err = strconv.ParseInt(v["age"], 10, 64); err != nil {
 		c.AgeSeconds = -1
@@ -154,11 +116,11 @@ func parseComponent(s section) Component {
 }
 
 // addEarlier adds what is left of a component without a manifest: a file elsewhere, or a container.
-func (c *Component) addEarlier(s section) {
-	if s.name == "last" && len(s.quoted) > 1 {
-		c.Last = describeContainer(core.Container{Image: s.quoted[0], Command: s.quoted[1:]})
-	} else if content, ok := s.decodeFile(); ok && s.name == "moved" {
-		c.Moved = new(ParseManifest(s.arg, content))
+func (c *Component) addEarlier(s Section) {
+	if s.Name == "last" && len(s.Quoted) > 1 {
+		c.Last = describeContainer(core.Container{Image: s.Quoted[0], Command: s.Quoted[1:]})
+	} else if content, ok := s.DecodeFile(); ok && s.Name == "moved" {
+		c.Moved = new(ParseManifest(s.Arg, content))
 	}
 }
 
@@ -171,36 +133,35 @@ func ParseCerts(out []byte) ([]Cert, error) {
 // parseDetails reads the output of plane-logs.sh.
 func parseDetails(out []byte, kubelet Unit) (Details, error) {
 	var d Details
-	sections, err := splitSections(out)
+	sections, err := SplitSections(out)
 	for _, s := range sections {
-		switch s.name {
+		switch s.Name {
 		case "host":
-			v := parseValues(s.lines)
+			v := parseValues(s.Lines)
 			d.Now, d.Swap = parseUnixTime(v["now"]), strings.Fields(v["swap"])
-			d.KubeadmFlags = strings.Fields(v["kubeadm_flags"])
 			d.SwapInFstab, d.CRIDisabled = v["fstab_swap"] != "", v["cri_disabled"] != ""
 		case "units":
-			d.Balancers = parseUnits(s.lines)
+			d.Balancers = parseUnits(s.Lines)
 		case "no-image":
-			d.WithoutImage = append(d.WithoutImage, s.arg)
-			for _, image := range s.quoted {
+			d.WithoutImage = append(d.WithoutImage, s.Arg)
+			for _, image := range s.Quoted {
 				d.OtherImages = append(d.OtherImages, clip(image))
 			}
 		case "negotiated":
 			d.CgroupNegotiated = true
 		case "kubelet":
-			d.KubeletLog = keepErrors(parseJournal(s.quoted), d.Now, kubelet.Up())
+			d.KubeletLog = keepErrors(parseJournal(s.Quoted), d.Now, kubelet.Up())
 		case "cri":
-			d.CRIError = clip(strings.Join(s.quoted, " "))
+			d.CRIError = clip(strings.Join(s.Quoted, " "))
 		case "runtime":
-			for _, l := range parseJournal(s.quoted) {
+			for _, l := range parseJournal(s.Quoted) {
 				d.RuntimeLog = append(d.RuntimeLog, LogLine{Time: l.Time, Text: clip(l.Text)})
 			}
 		case "attempt":
 			d.Attempts = append(d.Attempts, parseAttempt(s, d.Now))
 		case "previous":
 			if last := len(d.Attempts) - 1; last >= 0 {
-				d.Attempts[last].Previous = keepErrors(parseContainerLog(s.quoted), d.Now, false)
+				d.Attempts[last].Previous = keepErrors(parseContainerLog(s.Quoted), d.Now, false)
 			}
 		}
 	}
@@ -216,9 +177,9 @@ func parseUnixTime(text string) time.Time {
 	return time.Unix(int64(seconds), 0).UTC()
 }
 
-func parseAttempt(s section, now time.Time) Attempt {
-	v := parseValues(s.lines)
-	a := Attempt{Component: s.arg, Exited: v["state"] == "CONTAINER_EXITED"}
+func parseAttempt(s Section, now time.Time) Attempt {
+	v := parseValues(s.Lines)
+	a := Attempt{Component: s.Arg, Exited: v["state"] == "CONTAINER_EXITED"}
 	a.ExitCode, _ = strconv.Atoi(v["code"])
 	a.Restarts, _ = strconv.Atoi(v["attempt"])
 	a.Sandboxes, _ = strconv.Atoi(v["sandboxes"])
@@ -227,7 +188,7 @@ func parseAttempt(s section, now time.Time) Attempt {
 	if a.Exited && a.Outdated {
 		return a
 	}
-	a.Log = keepErrors(parseContainerLog(s.quoted), now, !a.Exited)
+	a.Log = keepErrors(parseContainerLog(s.Quoted), now, !a.Exited)
 	return a
 }
 

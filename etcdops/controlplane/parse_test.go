@@ -28,9 +28,9 @@ func readSample(t testing.TB, name string) []byte {
 
 func readSampleManifest(t testing.TB) string {
 	t.Helper()
-	sections, _ := splitSections(readSample(t, "healthy.txt"))
-	s, _ := lists.Find(sections, func(s section) bool { return strings.HasSuffix(s.arg, "kube-apiserver.yaml") })
-	content, _ := s.decodeFile()
+	sections, _ := SplitSections(readSample(t, "healthy.txt"))
+	s, _ := lists.Find(sections, func(s Section) bool { return strings.HasSuffix(s.Arg, "kube-apiserver.yaml") })
+	content, _ := s.DecodeFile()
 	return string(content)
 }
 

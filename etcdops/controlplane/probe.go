@@ -63,7 +63,7 @@ func (p *Probe) probeNamedFiles(ctx context.Context) {
 		if err != nil {
 			return
 		}
-		sections, _ := splitSections(out) // none if the output is truncated
+		sections, _ := SplitSections(out) // none if the output is truncated
 		files, _ := parseFiles(sections)
 		p.Node.Files = append(p.Node.Files, files...)
 	}

@@ -66,6 +66,8 @@ func adviseRoom(f etcdops.Facts, c *etcdops.Cause, n nodeops.NodeFacts) {
 			command = nodeops.UseFacts{Kind: nodeops.UsePackages}.ByHand(n.Room)
 		}
 		do = append(do, msg.M("relieve.do.run", "node", n.Node, "size", nodeops.SizeText(relief.Bytes)), msg.M("relieve.do.by-hand", "command", command))
+	} else {
+		freeByRotatedLogs(c, n)
 	}
 	if n.Data.FreeInodes == 0 || n.WAL.FreeInodes == 0 {
 		do = append(do, msg.M("relieve.do.inodes", "mount", untrusted.Quote(n.Room.Mount)))

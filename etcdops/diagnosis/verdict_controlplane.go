@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
 	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // planeAdviser weighs the causes in the control plane against the verdict on etcd.
@@ -28,7 +29,11 @@ func (p planeAdviser) addControlPlane(v *etcdops.Verdict) {
 	guardPlaneFixes(p.facts, v.Quorum, p.seats, plane)
 	blocking := slices.DeleteFunc(slices.Clone(plane), func(f etcdops.Cause) bool { return !blocksRepair(*v, f) })
 	p.explainMembers(v, plane)
+	p.offerTrials(v, plane)
 	switch {
+	case result.Upgrading != "" && v.Kubernetes.IsBroken():
+		v.Causes = slices.Concat(plane, v.Causes)
+		leaveToKubeadm(v, result.Upgrading)
 	case p.adviseRenewal(v, result.Renewal, plane, blocking):
 	case len(blocking) > 0 && blocking[0].ID == notMounted:
 		// etcd's recommendation stays, because it says whether newer data exists than the directory has.
@@ -54,6 +59,16 @@ func (p planeAdviser) addControlPlane(v *etcdops.Verdict) {
 		v.Headline = msg.M("plane.head.data-hidden")
 	}
 	doubtLostQuorum(v, blocking)
+}
+
+// leaveToKubeadm withdraws every fix while kubeadm upgrades a node. It restarts each component in turn, and puts the old
+// manifest back if one does not get ready.
+func leaveToKubeadm(v *etcdops.Verdict, node string) {
+	for i := range v.Causes {
+		v.Causes[i].Withdraw()
+	}
+	v.Second = msg.M("plane.upgrading", "node", node)
+	v.Recommended = etcdops.Recommendation{Procedure: nodeops.ProcedureNone, Unsafe: true, Why: msg.M("plane.rec.upgrading")}
 }
 
 // skipReissued leaves out the certificates that renew will replace, where it waits for a fix that can run now.
@@ -190,7 +205,8 @@ func recommendFix(words string, plane []etcdops.Cause) (etcdops.Recommendation, 
 	at := slices.IndexFunc(plane, func(f etcdops.Cause) bool { return f.Confidence != etcdops.Possible })
 	first := plane[max(at, 0)]
 	if first.Node == "" {
-		return etcdops.Recommendation{Procedure: nodeops.ProcedureFixCause, Why: msg.M("plane.rec.fix-cluster", "cause", first.Title)},
+		nodes := lists.Without([]string{first.FindFixingNode()}, []string{""})
+		return etcdops.Recommendation{Procedure: nodeops.ProcedureFixCause, Nodes: nodes, Why: msg.M("plane.rec.fix-cluster", "cause", first.Title)},
 			msg.M("plane.second-cluster", "cause", first.Title)
 	}
 	sure := msg.M("diagnosis.confidence." + string(first.Confidence))

@@ -43,7 +43,10 @@ type RoomFacts struct {
 	// JournalDir holds OldJournalBytes of journal files older than KeepJournalDays.
 	JournalDir      string `json:"journal_dir,omitempty"`
 	OldJournalBytes int64  `json:"old_journal_bytes,omitempty"`
-	Error           string `json:"error,omitempty"`
+	// RotatedLogs are the largest files below /var/log that nothing writes any more, with RotatedBytes together.
+	RotatedLogs  []string `json:"rotated_logs,omitempty"`
+	RotatedBytes int64    `json:"rotated_bytes,omitempty"`
+	Error        string   `json:"error,omitempty"`
 }
 
 // UseKind classifies a file or directory that takes up space, judging by its path.
@@ -155,6 +158,9 @@ func ParseRoom(out []byte, root string, own ...string) RoomFacts {
 			r.JournalDir = value
 		case "journal_old":
 			r.OldJournalBytes = int64(ParseFloatOr(value, 0))
+		case "rotated":
+			size, file, _ := strings.Cut(value, " ")
+			r.RotatedLogs, r.RotatedBytes = append(r.RotatedLogs, file), r.RotatedBytes+int64(ParseFloatOr(size, 0))
 		case "deleted":
 			r.Uses = append(r.Uses, UseFacts{Kind: UseDeleted, Bytes: int64(ParseFloatOr(value, 0))})
 		case "pid", "process", "unit", "path":

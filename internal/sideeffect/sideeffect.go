@@ -25,6 +25,12 @@ const (
 	DeletedLogs Kind = "deleted-logs"
 	// ManifestFlags is a manifest that may have other flags than its component ran with.
 	ManifestFlags Kind = "manifest-flags"
+	// WeakerSecurity is a change to encryption, authentication, authorization, admission or auditing that has never served.
+	WeakerSecurity Kind = "weaker-security"
+	// Webhook is the deletion of an admission webhook's configuration, which switches its checks off.
+	Webhook Kind = "webhook"
+	// UnprovenConfig is a config file from elsewhere that differs in more than the error names.
+	UnprovenConfig Kind = "unproven-config"
 )
 
 // Effect is one side effect of a plan.

@@ -75,6 +75,14 @@ func TestScriptsDeleteNothing(t *testing.T) {
 			// These are its own unfinished copies of the new file.
 			text = strings.Replace(text, `rm -f -- "$new" "$keep/received" "$issued";`, "", 1)
 		}
+		if name == "baseline-record.sh" {
+			// These are its own unfinished files, and the copies that the record no longer names.
+			text = strings.NewReplacer(`rm -f -- "$new" "$part"`, "", `rm -f -- "$copy"`, "").Replace(text)
+		}
+		if name == "fix-logs.sh" {
+			// These are rotated logs below /var/log, which the operator has accepted by a phrase.
+			text = strings.Replace(text, `rm -f -- "$@"`, "", 1)
+		}
 		if name == "join-files.sh" {
 			// That is its own working directory, with copies of a peer's files.
 			text = strings.Replace(text, `rm -rf -- "$work";`, "", 1)

@@ -43,7 +43,9 @@ func TestControllersWithoutALeader(t *testing.T) {
 	c.perform((*cluster).startKubelets, waitUntilWorking)
 	c.requireOutput("novatui status", "The only member is healthy")
 
-	c.perform(on(addProxy), awaitStatus("Kubernetes is degraded", "kube-scheduler has no leader", "kube-controller-manager has no leader", "proxyconnect"))
+	c.perform(until(allAreReady), on(addProxy), awaitStatus("Kubernetes is degraded", "has no leader",
+		"kube-scheduler fails since kube-scheduler.yaml", "kube-controller-manager fails since kube-controller-manager.yaml", "127.0.0.1:3128"))
+	c.requireOutput("novatui diagnose", "proxyconnect")
 	c.perform(on(removeProxy), waitUntilWorking)
 	c.requireOutput(repairCommand, "Nothing to repair")
 
@@ -74,7 +76,11 @@ func TestRootsKubeconfigFollowsAdminConf(t *testing.T) {
 func TestDroppedEncryptionFlag(t *testing.T) {
 	labtest.OnlyFull(t)
 	c := startCluster(t, kit.Places()[0], 1)
-	c.perform(on("key=old\n"+writeKey+enableEncryption), (*cluster).startKubelets, waitUntilWorking, on(rewriteSecrets),
+	c.perform(on("key=old\n"+writeKey+enableEncryption), (*cluster).startKubelets, waitUntilWorking, on(rewriteSecrets), until(isEncrypting),
 		on(`install -D $manifests/kube-apiserver.yaml `+earlierCopy+`; edit kube-apiserver '/--encryption-provider-config/d'`),
-		awaitStatus("missing encryption key", earlierCopy, "has a key of that name in "+encryptionConfig))
+		awaitStatus("missing encryption key", "- --encryption-provider-config"))
+	c.requireOutput("novatui diagnose", earlierCopy)
+	c.requireOutput("novatui diagnose", "has a key of that name in "+encryptionConfig)
+	c.requireOutput(repairCommand, "Kubernetes works")
+	c.perform(on("kubectl get secrets -A"))
 }

@@ -152,7 +152,6 @@ var controlPlaneSituations = []situation{
 		then:    []step{until(`kubectl -n kube-system get events | grep -q 'probe failed with statuscode: 401'`)},
 		symptom: works,
 		causes:  []cause{at("probe-denied")}, layers: map[string]string{node1: "manifest"},
-		left: `Correct --anonymous-auth`,
 	},
 	{
 		name: "swap-and-containerd-3", nodes: 3,

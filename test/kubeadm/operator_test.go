@@ -114,8 +114,8 @@ type operator struct {
 
 var (
 	overrideHint = regexp.MustCompile(`--override '[^']+'`)
-	// Only the operator can agree to a loss of data, or to old keys. Any other refusal contradicts the recommendation.
-	consentToLoss = regexp.MustCompile(`'(newer-data-exists|restore-while-quorum|rescue-[a-z-]+)=|=replace-encryption-config `)
+	// Only the operator can agree to a loss of data, to old keys, or to less security. Any other refusal contradicts the recommendation.
+	consentToLoss = regexp.MustCompile(`'(newer-data-exists|restore-while-quorum|rescue-[a-z-]+|weaker-security)=|=replace-encryption-config `)
 )
 
 // follow runs the instructions of a screen, and those that they print in turn. It reports whether there was a new one.

@@ -2,6 +2,7 @@ package screens
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -151,9 +152,25 @@ func (v planView) renderLossNotes(w int) (lines []string) {
 	return lines
 }
 
+// renderDiffs returns what the plan does to files.
+func (v planView) renderDiffs(w int) []string {
+	var lines []string
+	for _, d := range v.Plan.Diffs {
+		lines = append(lines, v.RenderNote(theme.Bullet, theme.Plain, d.Title, w)...)
+		for _, line := range d.ListShown() {
+			token := theme.Bad
+			if strings.HasPrefix(line, "+") {
+				token = theme.Good
+			}
+			lines = append(lines, "  "+v.T.S(token, text.Cut(text.Clean(line), w-2)))
+		}
+	}
+	return lines
+}
+
 // renderRemarks returns what the plan says beyond the tiles and the line of no return.
 func (v planView) renderRemarks(w int) []string {
-	lines := v.RenderNote(theme.Advice, theme.Accent, v.Plan.Afterwards, w)
+	lines := slices.Concat(v.renderDiffs(w), v.RenderNote(theme.Advice, theme.Accent, v.Plan.Afterwards, w))
 	if v.Plan.NoReturnAt() == 0 {
 		lines = slices.Concat(lines, v.RenderNote(theme.Caution, theme.Warn, v.OmitIfChecked(v.Plan.NoReturn), w), v.RenderNote(theme.Bullet, theme.Dim, v.Plan.WayBack, w))
 	}

@@ -66,6 +66,9 @@ func (b *Builder) NoReturnCosts(stageID string, what msg.Msg) *Builder {
 	return b
 }
 
+// Diffs states what the steps do to files.
+func (b *Builder) Diffs(diffs []Diff) { b.plan.Diffs = diffs }
+
 // WayBack says how the run is taken back as long as there is a way back.
 func (b *Builder) WayBack(m msg.Msg) *Builder { b.plan.WayBack = m; return b }
 

@@ -64,6 +64,8 @@ type Plan struct {
 	Lost []msg.Msg `json:"lost,omitempty"`
 	// SideEffects are what the plan undoes or widens. They are not part of Hash, and plans of earlier versions lack them.
 	SideEffects []sideeffect.Effect `json:"side_effects,omitempty"`
+	// Diffs show what the steps do to files.
+	Diffs []Diff `json:"diffs,omitempty"`
 	// NoReturnCosts: there is a rollback from that stage on, but it costs what
 	// NoReturn says.
 	NoReturnCosts bool `json:"no_return_costs,omitempty"`
@@ -168,6 +170,21 @@ type Step struct {
 	// nil: Probe has to find it done.
 	Do     func(ctx context.Context, x *Exec) error `json:"-"`
 	Verify func(ctx context.Context, x *Exec) error `json:"-"`
+}
+
+// Diff is the lines that a file loses and gains, each behind its sign.
+type Diff struct {
+	Title msg.Msg  `json:"title"`
+	Lines []string `json:"lines,omitempty"`
+}
+
+// ListShown returns as many lines as leave space for the rest of a plan. A manifest that is put back has over a hundred.
+func (d Diff) ListShown() []string {
+	const most = 12
+	if len(d.Lines) > most {
+		return append(d.Lines[:most-1:most-1], "…")
+	}
+	return d.Lines
 }
 
 // NodeCommand is a command with the node it runs on.

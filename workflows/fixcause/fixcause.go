@@ -11,6 +11,7 @@ import (
 	"github.com/novatui/novatui/internal/sideeffect"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/planning"
 	"github.com/novatui/novatui/workflows/query"
 )
 
@@ -19,14 +20,16 @@ import (
 func ListCauses(v etcdops.Verdict, node string) []etcdops.Cause {
 	var causes []etcdops.Cause
 	var files []string
-	hasRoot := slices.ContainsFunc(v.CausesOn(node), func(c etcdops.Cause) bool { return c.IsRoot() && !c.Symptom && c.Confidence != etcdops.Possible })
-	for _, c := range v.CausesOn(node) {
-		overlaps := slices.ContainsFunc(c.Actions, func(a action.Action) bool { return a.ChangesFile() && slices.Contains(files, a.Path) })
+	here := slices.DeleteFunc(slices.Clone(v.Causes), func(c etcdops.Cause) bool { return c.FindFixingNode() != node })
+	hasRoot := slices.ContainsFunc(here, func(c etcdops.Cause) bool { return c.IsRoot() && !c.Symptom && c.Confidence != etcdops.Possible })
+	for _, c := range here {
+		actions := slices.Concat(c.ListTrials()...)
+		overlaps := slices.ContainsFunc(actions, func(a action.Action) bool { return a.ChangesFile() && slices.Contains(files, a.Path) })
 		if len(c.Actions) == 0 || !c.IsRoot() || c.Confidence == etcdops.Possible || c.Symptom && hasRoot || overlaps {
 			continue
 		}
 		causes = append(causes, c)
-		for _, a := range c.Actions {
+		for _, a := range actions {
 			files = append(files, a.Path)
 		}
 	}
@@ -46,7 +49,7 @@ func KeepsEtcdDown(v etcdops.Verdict, nodes []string) bool {
 // ListSideEffects returns what the fix on a node undoes or widens.
 func ListSideEffects(v etcdops.Verdict, node string) []sideeffect.Effect {
 	var effects []sideeffect.Effect
-	for _, c := range listChanges(v, node) {
+	for _, c := range listAllChanges(v, node) {
 		if effects = append(effects, c.SideEffects...); c.Unmasks() {
 			effects = append(effects, sideeffect.New(sideeffect.MaskedUnit, node, "unmask", "unit", c.Name))
 		}
@@ -129,13 +132,25 @@ func (sb Steps) BuildRollback() []engine.Stage {
 	var stages []engine.Stage
 	var checks []engine.NodeCommand
 	for _, node := range slices.Backward(slices.Concat(groupNodes(u.Verdict, u.Request.Nodes)...)) {
-		changes := slices.DeleteFunc(listChanges(u.Verdict, node), func(c change) bool { return (c.ChangesFile() || c.Unmasks()) && !u.HasBegun(c.kind(), node) })
-		for _, s := range sb.undo(changes, u.Request.Tag) {
+		for _, s := range sb.undo(listBegun(u, node), u.Request.Tag) {
 			s.Guards, checks = sb.Guards(guard.RequireSameMachine(u.Facts, []string{node})), append(checks, s.Checks...)
 			stages = append(stages, engine.Stage{ID: "back-" + strconv.Itoa(len(stages)+1), Title: s.Title, Steps: []engine.Step{s}})
 		}
 	}
 	return append(stages, engine.Stage{ID: "prove", Title: msg.M("rollback.stage.prove"), Steps: []engine.Step{sb.proveBack(checks)}})
+}
+
+// listBegun returns the restarts of a run on a node, and the other changes that it may have made. A later trial has no step
+// of its own, and undoing one that was not made does nothing.
+func listBegun(u *planning.UndoneRun, node string) []change {
+	first := listChanges(u.Verdict, node)
+	mayHaveTried := len(first) > 0 && u.HasBegun(first[len(first)-1].kind(), node)
+	return slices.DeleteFunc(listAllChanges(u.Verdict, node), func(c change) bool {
+		if c.number > len(first) {
+			return !mayHaveTried
+		}
+		return (c.ChangesFile() || c.Unmasks()) && !u.HasBegun(c.kind(), node)
+	})
 }
 
 func (sb Steps) findIndex(node string) int { return slices.Index(query.NodeNames(sb.In.Facts), node) }

@@ -1,7 +1,9 @@
 package fixcause
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -37,7 +39,7 @@ func ListGuards(in *planning.Input, nodes []string) []guard.Rule {
 // mayStartEtcd reports whether a fix lets the kubelet start or restart etcd. Nearly every fix restarts the kubelet, so that
 // is so for any member that is down, unless its manifest is away afterwards.
 func mayStartEtcd(in *planning.Input, node string) bool {
-	changes := listChanges(in.Verdict, node)
+	changes := listAllChanges(in.Verdict, node)
 	if slices.ContainsFunc(changes, change.keepsEtcdDown) {
 		return false
 	}
@@ -56,10 +58,12 @@ func requireOneCluster(in *planning.Input, nodes []string) guard.Rule {
 			plane, _ := in.Facts.ControlPlane.Node(node)
 			manifest, _ := plane.Manifest(controlplane.Etcd)
 			_, isForced := manifest.Flag("force-new-cluster")
+			unit := in.Node(node)
+			isForced = isForced || slices.Contains([]string{"1", "t", "true"}, strings.ToLower(unit.Env.Values["ETCD_FORCE_NEW_CLUSTER"]))
 			_, isListed := f.MemberOf(node)
 			switch {
 			case isForced && max(len(f.Nodes), len(f.Members)) > 1:
-				return guard.Block(msg.M("guard.fix-one-cluster.forced", "node", node, "path", manifest.Path))
+				return guard.Block(msg.M("guard.fix-one-cluster.forced", "node", node, "path", cmp.Or(manifest.Path, unit.Env.Path)))
 			case v.Quorum.Holds && !isListed, hasTwoClusters(v), slices.Contains(diagnosis.LeftOut(f), node):
 				return guard.Block(msg.M("guard.fix-one-cluster.block", "node", node))
 			}
@@ -74,7 +78,7 @@ func ListRollbackGuards(in *planning.Input) []guard.Rule {
 	u := in.Undone
 	serving := guard.Rule{ID: "rollback-serving", Evaluate: func(f etcdops.Facts, now etcdops.Verdict) guard.Result {
 		for _, node := range u.Request.Nodes {
-			files := slices.DeleteFunc(listChanges(u.Verdict, node), func(c change) bool { return !c.ChangesFile() || !u.HasBegun(c.kind(), node) })
+			files := slices.DeleteFunc(listBegun(u, node), func(c change) bool { return !c.ChangesFile() })
 			isBack := len(lists.Without(listWorking(now, node), listWorking(u.Verdict, node))) > 0
 			if len(files) > 0 && isBack || slices.ContainsFunc(files, change.restartsEtcd) && query.Node(f, node).Endpoint.Answers {
 				return guard.BlockOverridable(msg.M("fix.guard.fault-returns", "node", node))

@@ -22,7 +22,6 @@ import (
 )
 
 const (
-	fileScript     = "fix-file.sh"
 	commandTimeout = 2 * time.Minute
 	imageTimeout   = 15 * time.Minute
 )
@@ -47,14 +46,28 @@ func (c change) keepsEtcdDown() bool {
 
 // describe returns what the change does, without its node.
 func (c change) describe() msg.Msg {
+	if u := c.Undoing; u != nil {
+		return msg.M("fix.action.patch", "path", c.Path, "source", u.DescribeSource(), "kind", string(u.Source), "removes", u.Removes, "flags", c.Old)
+	}
 	return msg.M("fix.action."+string(c.Kind), "path", c.Path, "target", c.Target, "name", c.Name, "peer", c.Peer,
 		"old", c.Old, "new", c.New, "adapted", c.Script != "", "enables", c.UnitFile == "disabled" || c.Unmasks(), "unmasks", c.Unmasks())
 }
 
-// fileChange is one call of fix-file.sh.
+// fileChange is one call of fix-file.sh, or of a script that takes the same first arguments.
 type fileChange struct {
 	keep, path, what string
 	args             []string
+}
+
+// chooseScript returns the script that makes the change, checks it and undoes it.
+func (f fileChange) chooseScript() string {
+	switch f.what {
+	case "own", "own-tree":
+		return "fix-access.sh"
+	case "unregister":
+		return "fix-webhook.sh"
+	}
+	return "fix-file.sh"
 }
 
 // KeepDir returns the directory in which a run keeps the files that it has replaced on a node.
@@ -62,10 +75,28 @@ func KeepDir(in *planning.Input, node, tag string) string {
 	return path.Join(in.Host(node).RunDir(tag), "files")
 }
 
+// locateKept returns the directory in which the run with the tag keeps the file that the change has replaced.
+func (c change) locateKept(in *planning.Input, tag string) string {
+	return path.Join(KeepDir(in, c.node, tag), strconv.Itoa(c.number)+"-"+path.Base(c.Path))
+}
+
 // listFileChanges returns what a change of the run with the tag does to files, in its order.
 func (sb Steps) listFileChanges(c change, tag string) []fileChange {
-	keep := path.Join(KeepDir(sb.In, c.node, tag), strconv.Itoa(c.number)+"-"+path.Base(c.Path))
+	keep := c.locateKept(sb.In, tag)
 	switch c.Kind {
+	case action.Patch:
+		u := cmp.Or(c.Undoing, &action.Undoing{})
+		if u.Removes {
+			return []fileChange{{keep, c.Path, "remove", []string{u.Basis.Sum}}}
+		}
+		args := []string{u.Basis.Sum, u.Basis.Reference, u.Basis.ReferenceSum, c.Access.Owner, c.Access.Mode}
+		return []fileChange{{keep, c.Path, "patch", append(args, u.FormatPieces()...)}}
+	case action.SetAccess:
+		return []fileChange{{keep, c.Path, "own", []string{c.Access.Owner, c.Access.Mode}}}
+	case action.OwnTree:
+		return []fileChange{{keep, c.Path, "own-tree", []string{c.New}}}
+	case action.Unregister:
+		return []fileChange{{keep, c.Path, "unregister", nil}}
 	case action.MoveAside:
 		return []fileChange{{keep, c.Path, "remove", nil}}
 	case action.Move:
@@ -87,7 +118,7 @@ func (sb Steps) listFileChanges(c change, tag string) []fileChange {
 
 func (sb Steps) buildFileCommand(node string, f fileChange, what string, effect remote.Effect, args ...string) engine.NodeCommand {
 	brief := msg.M("command.fix-file."+what, "path", f.path)
-	c := script.Command(fileScript, effect, commandTimeout, brief, slices.Concat([]string{what, f.keep, f.path}, args)...)
+	c := script.Command(f.chooseScript(), effect, commandTimeout, brief, slices.Concat([]string{what, f.keep, f.path}, args)...)
 	c.Quiet = strings.HasPrefix(what, "check")
 	return sb.On(node, c, script.CheckTag(sb.In.Request.Tag))
 }
@@ -166,6 +197,10 @@ func probeAll(checks []engine.NodeCommand) func(context.Context, *engine.Exec) (
 // buildLines returns the very lines that the diagnosis prints for a change without a file. Only crictl needs a script,
 // because it may be outside sudo's PATH, and must be told the kubelet's runtime.
 func (sb Steps) buildLines(c change) []engine.NodeCommand {
+	if c.Kind == action.DeleteLogs {
+		args := append([]string{sb.In.Node(c.node).Root}, c.Args...)
+		return []engine.NodeCommand{sb.On(c.node, script.Command("fix-logs.sh", remote.Change, commandTimeout, c.describe(), args...), nil)}
+	}
 	if c.Kind == action.RestartPod {
 		args := append([]string{sb.In.Node(c.node).Root}, strings.Split(c.Name, "|")...)
 		return []engine.NodeCommand{sb.On(c.node, script.Command("fix-pod.sh", remote.Change, commandTimeout, msg.M("command.fix-pod", "name", c.Name), args...), nil)}
@@ -306,6 +341,7 @@ func (sb Steps) maskAgain(c change) engine.Step {
 // readers see them, and the masks. Other units that were started stay up, and images stay.
 func (sb Steps) undo(changes []change, tag string) []engine.Step {
 	var files, restarts, masks []engine.Step
+	var restarted []action.Action
 	for _, c := range changes {
 		switch {
 		case c.keepsEtcdDown():
@@ -313,8 +349,8 @@ func (sb Steps) undo(changes []change, tag string) []engine.Step {
 			masks = slices.Insert(masks, 0, sb.maskAgain(c))
 		case c.ChangesFile():
 			files = slices.Insert(files, 0, sb.putBack(c, tag))
-		case c.Kind == action.RestartPod, c.Kind == action.RestartUnit:
-			restarts = append(restarts, sb.runLines(sb.newStep(c), c))
+		case c.IsRestart() && !slices.ContainsFunc(restarted, c.IsSame):
+			restarts, restarted = append(restarts, sb.runLines(sb.newStep(c), c)), append(restarted, c.Action)
 		}
 	}
 	if len(files) == 0 {

@@ -5,19 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
-	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/action"
 	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/live"
-	"github.com/novatui/novatui/workflows/planning"
-	"github.com/novatui/novatui/workflows/query"
 	"github.com/novatui/novatui/workflows/stepkit"
 	"github.com/novatui/novatui/workflows/verify"
 )
@@ -36,132 +34,9 @@ const (
 	pollInterval = 2 * time.Second
 )
 
-// servingLayers are the layers that clients depend on, with the names of their programs.
-var servingLayers = map[etcdops.Layer]string{etcdops.LayerEtcd: controlplane.Etcd, etcdops.LayerAPIServer: controlplane.APIServer}
-
-func findClaims(v etcdops.Verdict, node string) etcdops.KubernetesNode {
-	if at := slices.IndexFunc(v.Kubernetes.Nodes, func(n etcdops.KubernetesNode) bool { return n.Node == node }); at >= 0 {
-		return v.Kubernetes.Nodes[at]
-	}
-	return etcdops.KubernetesNode{}
-}
-
-// listWorking returns the programs that were seen to serve on a node.
-func listWorking(v etcdops.Verdict, node string) []string {
-	var names []string
-	for _, layer := range etcdops.Layers() {
-		if name, serves := servingLayers[layer]; serves && findClaims(v, node).Layers[layer] == etcdops.ClaimWorking {
-			names = append(names, name)
-		}
-	}
-	return names
-}
-
-// outcome compares the cluster after a fix on some nodes with the cluster before it.
-type outcome struct {
-	// worse names what worked before and fails now, and left the cause that is still there.
-	worse, left msg.Msg
-	// unseen is a node that could not be probed, so that nothing is known of the fix.
-	unseen string
-	// isUrgent means that waiting does harm.
-	isUrgent bool
-	// isStarting means that a layer still fails without a cause.
-	isStarting bool
-}
-
-func (o outcome) isFixed() bool { return o.worse.Zero() && o.left.Zero() && o.unseen == "" }
-
-func hasTwoClusters(v etcdops.Verdict) bool {
-	return v.State == etcdops.ClusterSplit || v.State == etcdops.ClusterReplaced
-}
-
-// programLayers are the layers that a fix must not break.
-var programLayers = []etcdops.Layer{etcdops.LayerEtcd, etcdops.LayerAPIServer, etcdops.LayerControllerManager, etcdops.LayerScheduler}
-
-func compareStates(in *planning.Input, f etcdops.Facts, now etcdops.Verdict, nodes []string) outcome {
-	var o outcome
-	before := in.Verdict
-	if hasTwoClusters(now) && before.Quorum.Holds && !hasTwoClusters(before) {
-		return outcome{worse: now.Headline, isUrgent: true}
-	}
-	for _, node := range nodes {
-		was, is := findClaims(before, node), findClaims(now, node)
-		for _, layer := range programLayers {
-			if hasWorked(was, layer) && is.Layers[layer] == etcdops.ClaimFailing {
-				o.worse = msg.M("fix.worse", "layer", string(layer), "node", node)
-			}
-		}
-		if _, probed := f.ControlPlane.Node(node); !probed {
-			o.unseen = node
-		}
-		if name := findStale(in, f, node); name != "" {
-			o.left = msg.M("fix.stale", "node", node, "name", name)
-		}
-		for _, c := range ListCauses(before, node) {
-			if slices.ContainsFunc(now.CausesOn(node), func(other etcdops.Cause) bool { return isSameCause(c, other) }) {
-				o.left = msg.M("fix.left", "node", node, "cause", c.Title)
-			}
-		}
-		isAway := len(lists.Without(listWorking(before, node), listWorking(now, node))) > 0
-		o.isStarting = o.isStarting || isAway || mayRecover(now, is)
-	}
-	return o
-}
-
-// hasWorked reports whether a layer counts as working before the fix. A controller beside a working API server is unknown
-// while it runs as a standby or under suspicion, and would otherwise be broken unnoticed.
-func hasWorked(n etcdops.KubernetesNode, layer etcdops.Layer) bool {
-	isController := layer == etcdops.LayerControllerManager || layer == etcdops.LayerScheduler
-	return n.Layers[layer] == etcdops.ClaimWorking ||
-		isController && n.Layers[layer] == etcdops.ClaimUnknown && n.Layers[etcdops.LayerAPIServer] == etcdops.ClaimWorking
-}
-
-// findStale returns a component that the fix restarts, and whose process is still the one from before. A cause in a file is
-// gone as soon as that is written, but only the new process shows whether the file is right.
-func findStale(in *planning.Input, f etcdops.Facts, node string) string {
-	was, _ := in.Facts.ControlPlane.Node(node)
-	is, _ := f.ControlPlane.Node(node)
-	const probeTime = 5 * time.Second
-	elapsed := f.CollectedAt.Sub(in.Facts.CollectedAt) + probeTime
-	for _, name := range controlplane.StaticPods() {
-		// The kubelet keeps the pod of an invalid manifest, so the corrected one may change nothing.
-		manifest, _ := was.Manifest(name)
-		restarts := slices.ContainsFunc(listChanges(in.Verdict, node), func(c change) bool {
-			return c.Kind == action.RestartPod && c.Name == name || c.Kind == action.Edit && c.ChangesManifest(name) && manifest.Error == ""
-		})
-		process, _ := is.Component(name)
-		if n := query.Node(f, node); name == controlplane.Etcd {
-			process = controlplane.Component{Running: len(n.Running) > 0, AgeSeconds: n.Service.SinceSeconds}
-		}
-		if restarts && process.Running && time.Duration(process.AgeSeconds)*time.Second > elapsed {
-			return name
-		}
-	}
-	return ""
-}
-
-// isSameCause compares titles too, since they name the file or the component.
-func isSameCause(a, b etcdops.Cause) bool {
-	english := msg.New("en")
-	return a.ID == b.ID && english.S(a.Title) == english.S(b.Title)
-}
-
-// mayRecover reports whether a node is broken in a way that waiting can end. No certificate becomes right by itself.
-func mayRecover(v etcdops.Verdict, n etcdops.KubernetesNode) bool {
-	return n.BrokenLayer != "" && n.BrokenLayer != etcdops.LayerCertificates && !hasNextCause(v, n.Node)
-}
-
-// hasNextCause reports whether a certain cause explains why a node is still broken, so that waiting does not help. It may
-// be on another node if it costs the quorum.
-func hasNextCause(v etcdops.Verdict, node string) bool {
-	return slices.ContainsFunc(v.Causes, func(c etcdops.Cause) bool {
-		return c.IsRoot() && !c.Symptom && c.Confidence == etcdops.Certain && (c.Data || c.Outside || len(c.Actions) > 0) &&
-			(c.Node == node || c.Node != "" && !v.Quorum.Holds)
-	})
-}
-
-// awaitOutcome diagnoses until the fix on the nodes has taken effect, or the limit has passed.
-func (sb Steps) awaitOutcome(ctx context.Context, x *engine.Exec, nodes []string, awaitsStart bool) (outcome, error) {
+// awaitOutcome diagnoses until the fix on the nodes has taken effect, or the limit has passed. A trial ends
+// sooner if its program fails twice: the first may be a start from before the change.
+func (sb Steps) awaitOutcome(ctx context.Context, x *engine.Exec, nodes []string, fixes []fix, awaitsStart bool) (outcome, error) {
 	site, ok := sb.Live.Source.(diagnoser)
 	if !ok {
 		return outcome{}, errors.New("the control plane cannot be probed here")
@@ -170,14 +45,23 @@ func (sb Steps) awaitOutcome(ctx context.Context, x *engine.Exec, nodes []string
 	if awaitsStart && sb.removesManifest(nodes) {
 		earliest = earliest.Add(podEndTime)
 	}
-	err := live.Poll(ctx, x, 2*startLimit, pollInterval, msg.M("fix.wait", "nodes", nodes), func(ctx context.Context) (bool, error) {
+	crashes := map[string][]string{}
+	err := live.Poll(ctx, x, 3*startLimit, pollInterval, msg.M("fix.wait", "nodes", nodes), func(ctx context.Context) (bool, error) {
 		f, now, err := site.Diagnose(ctx)
 		if err != nil {
 			return false, fmt.Errorf("diagnosing after the fix: %w", err)
 		}
-		last = compareStates(sb.In, f, now, nodes)
+		last = compareStates(sb.In, f, now, nodes, fixes)
 		last.isStarting = last.isStarting || time.Now().Before(earliest)
-		return last.isUrgent || last.isFixed() && !(awaitsStart && last.isStarting) || time.Now().After(deadline), nil
+		for _, one := range last.useless {
+			crashes[one.slot] = lists.AppendNew(crashes[one.slot], lists.Without([]string{one.identifyCrash(f, now)}, []string{""})...)
+		}
+		haveFailed := len(last.useless) > 0 && lists.All(last.useless, func(one fix) bool { return len(crashes[one.slot]) > 1 })
+		isLate := time.Now().After(deadline)
+		if slices.ContainsFunc(last.useless, func(one fix) bool { return one.awaitsContainer(f) }) {
+			isLate = time.Now().After(deadline.Add(startLimit))
+		}
+		return last.isUrgent || haveFailed || last.isFixed() && !(awaitsStart && last.isStarting) || isLate, nil
 	})
 	return last, err
 }
@@ -186,7 +70,7 @@ func (sb Steps) awaitOutcome(ctx context.Context, x *engine.Exec, nodes []string
 // there is no restart to wait for.
 func (sb Steps) removesManifest(nodes []string) bool {
 	return slices.ContainsFunc(nodes, func(node string) bool {
-		return slices.ContainsFunc(listChanges(sb.In.Verdict, node), func(c change) bool { return c.Kind == action.MoveAside })
+		return slices.ContainsFunc(listChanges(sb.In.Verdict, node), func(c change) bool { return c.Kind == action.MoveAside && path.Base(path.Dir(c.Path)) == "manifests" })
 	})
 }
 
@@ -211,14 +95,18 @@ func WasUndone(s engine.State) bool {
 	return slices.Contains(slices.Collect(maps.Values(s.Values)), undone)
 }
 
-// keepOrUndo returns the step that waits for the effect of the fix on some nodes, and takes it back if something that
-// worked before fails now. That decision is journalled first, so a resumed run finishes the undoing.
+// keepOrUndo returns the step that waits for the effect of the fixes on some nodes. It undoes one that has not helped, and all
+// if something that worked before fails now. Each decision is journalled first, so a resumed run finishes the undoing.
 func (sb Steps) keepOrUndo(nodes []string) engine.Step {
 	s := stepkit.New("fix-check", nodes[0], remote.Change, "nodes", nodes)
+	fixes := listAllFixes(sb.In.Verdict, nodes)
+	var undoAll []engine.NodeCommand
 	for _, node := range nodes {
-		for _, back := range sb.undo(listChanges(sb.In.Verdict, node), sb.In.Request.Tag) {
-			s.Commands = append(s.Commands, back.Commands...)
-		}
+		undoAll = append(undoAll, sb.listUndoCommands(listAllChanges(sb.In.Verdict, node))...)
+	}
+	s.Commands = slices.Clone(undoAll)
+	for _, f := range fixes {
+		s.Commands = appendUndeclared(s.Commands, sb.listTrialCommands(f))
 	}
 	slot := fmt.Sprint("fix-", sb.findIndex(nodes[0]))
 	s.Probe = func(_ context.Context, x *engine.Exec) (engine.Probed, error) {
@@ -227,13 +115,16 @@ func (sb Steps) keepOrUndo(nodes []string) engine.Step {
 	}
 	s.Do = func(ctx context.Context, x *engine.Exec) error {
 		if decision, _ := x.Value(slot); decision != undone {
-			o, err := sb.awaitOutcome(ctx, x, nodes, true)
+			o, err := sb.runTrials(ctx, x, nodes, fixes)
+			failed, hasFailed := lists.Find(fixes, func(f fix) bool { return f.hasFailed(x) })
 			switch {
 			case err != nil:
 				return err
+			case o.worse.Zero() && hasFailed:
+				return msg.Error{Msg: msg.M("fix.useless", "node", failed.node, "cause", failed.cause.Title)}
 			case o.isFixed():
 				return x.Set(slot, kept)
-			case o.worse.Zero() || o.unseen != "" || len(s.Commands) == 0:
+			case o.worse.Zero() || o.unseen != "" || len(undoAll) == 0:
 				return o.explain()
 			}
 			x.Warn(o.worse)
@@ -241,12 +132,23 @@ func (sb Steps) keepOrUndo(nodes []string) engine.Step {
 				return err
 			}
 		}
-		if err := x.RunAll(ctx, s.Commands); err != nil {
+		if err := x.RunAll(ctx, undoAll); err != nil {
 			return fmt.Errorf("putting the earlier files back: %w", err)
 		}
 		return msg.Error{Msg: msg.M("fix.undone", "nodes", nodes)}
 	}
 	return s
+}
+
+func appendUndeclared(declared, commands []engine.NodeCommand) []engine.NodeCommand {
+	for _, c := range commands {
+		if !slices.ContainsFunc(declared, func(d engine.NodeCommand) bool {
+			return d.Node == c.Node && slices.Equal(d.Command.Argv, c.Command.Argv)
+		}) {
+			declared = append(declared, c)
+		}
+	}
+	return declared
 }
 
 // prove returns the last step. It records that the causes are gone, which does not say that the cluster is healthy.
@@ -256,15 +158,14 @@ func (sb Steps) prove() engine.Step {
 		ID: verify.StepID, Node: nodes[0], Effect: remote.Read, Recheck: verify.Repeat,
 		Title: msg.M("fix.stage.prove"), Why: msg.M("fix.prove.why"), IfItFails: msg.M("step.fix-check.fail"),
 		Do: func(ctx context.Context, x *engine.Exec) error {
-			o, err := sb.awaitOutcome(ctx, x, nodes, false)
+			fixes := listAllFixes(sb.In.Verdict, nodes)
+			o, err := sb.awaitOutcome(ctx, x, nodes, fixes, false)
 			if err = errors.Join(err, o.explain()); err != nil {
 				return err
 			}
 			var proofs []verify.Proof
-			for _, node := range nodes {
-				for _, c := range ListCauses(sb.In.Verdict, node) {
-					proofs = append(proofs, verify.Proof{Title: msg.M("fix.proof.gone", "node", node, "cause", c.Title), Result: verify.Proved})
-				}
+			for _, f := range fixes {
+				proofs = append(proofs, verify.Proof{Title: msg.M("fix.proof.gone", "node", f.node, "cause", f.cause.Title), Result: verify.Proved})
 			}
 			return verify.Record(x, proofs)
 		},

@@ -210,6 +210,7 @@ func (r *Report) todo(dir string, plan workflows.Opened, state engine.State, aft
 	if r.Outcome == engine.OutcomeDone {
 		todo, later = controlPlaneTodo(plan, after)
 		todo = append(todo, followUpTodo(plan.FollowUp(after.Facts, after.Verdict), engine.OriginOf(dir).Flags())...)
+		say(plan.ListUndoneEdits(state)...)
 		say(afterDone(dir, plan, after, file)...)
 	} else {
 		todo = listWaysOn(dir, plan, state, after)

@@ -10,10 +10,11 @@ import (
 
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/kubeobject"
+	"github.com/novatui/novatui/etcdops/data/mirrorpod"
 )
 
 func listRequests() []Request {
-	return []Request{&Ready{}, &Search{}, &Index{}, &Inspect{}, &Select{}, &Usage{}, &Unpack{}, &Sample{}, &CheckKeys{}, &FindKeys{}, &Decrypt{}, &Members{}}
+	return []Request{&Ready{}, &Search{}, &Index{}, &Inspect{}, &Select{}, &Usage{}, &Unpack{}, &Sample{}, &CheckKeys{}, &FindKeys{}, &Decrypt{}, &Members{}, &MirrorPods{}}
 }
 
 // jsonResponse gives a request its response, an R in JSON.
@@ -163,6 +164,18 @@ type Members struct {
 
 func (r *Members) declare(*pflag.FlagSet) (string, []*string) {
 	return "members", []*string{&r.WAL, &r.Snap}
+}
+
+// MirrorPods reads the mirror pods that were ready from a member's database and WAL. The member may run.
+type MirrorPods struct {
+	mirrorpod.Query
+	jsonResponse[mirrorpod.Values]
+}
+
+func (r *MirrorPods) declare(flags *pflag.FlagSet) (string, []*string) {
+	flags.StringArrayVar(&r.Pods, "pod", r.Pods, "")
+	flags.StringArrayVar(&r.Others, "other", r.Others, "")
+	return "mirror-pods", []*string{&r.DB, &r.WAL}
 }
 
 // Stdin as Unpack.File stands for the agent's standard input.

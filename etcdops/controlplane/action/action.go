@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/novatui/novatui/etcdops/controlplane/change"
 	"github.com/novatui/novatui/internal/sideeffect"
 	"github.com/novatui/novatui/remote"
 )
@@ -21,11 +22,21 @@ const (
 	Move Kind = "move"
 	// Edit applies Script to Path.
 	Edit Kind = "edit"
+	// Patch undoes some edits in Path, and gives it Access.
+	Patch Kind = "patch"
+	// SetAccess gives Path the owner and the mode in Access.
+	SetAccess Kind = "set-access"
+	// OwnTree gives the directory Path, with all that is in it, to the user New.
+	OwnTree Kind = "own-tree"
 	// Copy puts the file Source of Peer at Path, with Script applied if there is one.
 	Copy Kind = "copy"
 	// Issue has kubeadm write the kubeconfig Path anew, with Args. With Target it writes the kubelet's credentials there, and
 	// Path becomes a link to them: the kubelet's rotation fails on a plain file.
 	Issue Kind = "issue"
+	// Unregister deletes the webhook's configuration Path, which is an object as kubectl names it, and keeps it as a file.
+	Unregister Kind = "unregister"
+	// DeleteLogs deletes the rotated logs Args.
+	DeleteLogs Kind = "delete-logs"
 	// SwapOff turns all swap off.
 	SwapOff Kind = "swap-off"
 	// StartUnit starts the unit Name, and unmasks or enables it as UnitFile requires.
@@ -38,6 +49,10 @@ const (
 	RestartPod Kind = "restart-pod"
 	// RestartUnit restarts the unit Name. For the kubelet that ends every back-off.
 	RestartUnit Kind = "restart-unit"
+	// ReloadUnit is RestartUnit for a trial: the unit's own files may have changed, and it may fail to start.
+	ReloadUnit Kind = "reload-unit"
+	// RestartEtcd is ReloadUnit for etcd's unit Name. It does not wait, because a member without quorum never gets ready.
+	RestartEtcd Kind = "restart-etcd"
 )
 
 // Action is one change on a node. Which fields it uses depends on its kind.
@@ -60,6 +75,9 @@ type Action struct {
 	Owner   string `json:"owner,omitempty"`
 	// Version is the tag that the image of a moved manifest must have, if it is known.
 	Version string `json:"version,omitempty"`
+	// Undoing and Access are those of a Patch.
+	Undoing *Undoing      `json:"undoing,omitempty"`
+	Access  change.Access `json:"access,omitzero"`
 	// SideEffects are what it may undo or widen, besides an unmasking.
 	SideEffects []sideeffect.Effect `json:"side_effects,omitempty"`
 }
@@ -70,6 +88,24 @@ func (a Action) Unmasks() bool { return a.Kind == StartUnit && strings.HasPrefix
 // FormatMaskLine returns the shell line that takes an unmasking back.
 func (a Action) FormatMaskLine() string {
 	return "systemctl mask --now " + formatScope(a.UnitFile) + remote.Quote(a.Name)
+}
+
+// IsRestart reports whether the action only starts a program anew.
+func (a Action) IsRestart() bool {
+	return slices.Contains([]Kind{RestartPod, RestartUnit, ReloadUnit, RestartEtcd}, a.Kind)
+}
+
+// IsSame reports whether two actions do the same to the same object, so that one of them is enough.
+func (a Action) IsSame(b Action) bool {
+	return a.Kind == b.Kind && a.Path == b.Path && a.Name == b.Name
+}
+
+// ListEdits returns the edits that the action undoes.
+func (a Action) ListEdits() []change.Edit {
+	if a.Undoing == nil {
+		return nil
+	}
+	return a.Undoing.Edits
 }
 
 // ChangesFile reports whether the action writes, moves or removes Path.
@@ -85,7 +121,7 @@ func (a Action) ChangesManifest(component string) bool {
 func Sort(actions []Action) []Action {
 	var sorted []Action
 	for _, a := range actions {
-		if !slices.ContainsFunc(sorted, func(b Action) bool { return a.Kind == b.Kind && a.Path == b.Path && a.Name == b.Name }) {
+		if !slices.ContainsFunc(sorted, a.IsSame) {
 			sorted = append(sorted, a)
 		}
 	}
@@ -130,9 +166,18 @@ func (a Action) FormatLines(backup string) []string {
 		return []string{"crictl ps -q --label io.kubernetes.pod.namespace=kube-system --name " + remote.Quote("^("+a.Name+")$") + " | xargs -r crictl stop -t 5"}
 	case RestartUnit:
 		return []string{"systemctl restart " + name}
+	case ReloadUnit:
+		return []string{formatReload(name) + "systemctl restart " + name + " || true"}
+	case RestartEtcd:
+		return []string{formatReload(name) + "systemctl restart --no-block " + name}
 	default:
 		return nil
 	}
+}
+
+// formatReload returns the commands after which systemd starts a unit from its files, also beyond its start limit.
+func formatReload(unit string) string {
+	return "systemctl daemon-reload; systemctl reset-failed " + unit + "; "
 }
 
 // formatStart returns the lines that start a unit, now and after a reboot.

@@ -22,6 +22,13 @@ var effects = map[Kind]fixeffect.Effect{
 	CopyImage:   fixeffect.LetsEtcdStart,
 	RestartPod:  fixeffect.None,
 	RestartUnit: fixeffect.LetsEtcdStart,
+	Patch:       fixeffect.LetsEtcdStart,
+	SetAccess:   fixeffect.LetsEtcdStart,
+	OwnTree:     fixeffect.LetsEtcdStart,
+	Unregister:  fixeffect.None,
+	DeleteLogs:  fixeffect.LetsEtcdStart,
+	ReloadUnit:  fixeffect.LetsEtcdStart,
+	RestartEtcd: fixeffect.LetsEtcdStart | fixeffect.RestartsEtcd,
 }
 
 // Effects returns what the action does to etcd and the API server on its node.

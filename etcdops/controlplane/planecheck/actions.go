@@ -86,7 +86,7 @@ func editFile(file, script, from, to string) action.Action {
 }
 
 func startUnit(u controlplane.Unit) action.Action {
-	return action.Action{Kind: action.StartUnit, Name: strings.TrimSuffix(u.Name, ".service"), UnitFile: u.File}
+	return action.Action{Kind: action.StartUnit, Name: u.Program(), UnitFile: u.File}
 }
 
 // reportStopped reports a stopped unit below the static pods.

@@ -26,6 +26,8 @@ type Result struct {
 	Consequences []etcdops.Cause
 	// Threats are the warnings, such as those about certificates that expire soon.
 	Threats []msg.Msg
+	// Upgrading is a node on which kubeadm is upgrading the control plane; empty if there is none.
+	Upgrading string
 	// Renewal is PlanRenewal for all nodes.
 	Renewal Renewal
 	// EtcdManifests has, by node, the actions that replace a missing manifest of etcd. That cause is in the verdict on etcd.
@@ -37,9 +39,10 @@ type Result struct {
 func Check(f etcdops.Facts, v etcdops.Verdict, keepDown ...string) Result {
 	c := newCluster(f, v)
 	c.keepDown = keepDown
-	r := Result{Renewal: planRenewal(c.nodes), EtcdManifests: map[string][]action.Action{}}
+	r := Result{Upgrading: c.findRunningUpgrade(), Renewal: planRenewal(c.nodes), EtcdManifests: map[string][]action.Action{}}
 	for _, n := range c.nodes {
 		n.check()
+		n.offerTrials()
 		n.fixHomeCopyToo()
 		n.fixes.renderCommands(n.causes)
 		r.EtcdManifests[n.Name] = n.etcdManifest
@@ -47,7 +50,8 @@ func Check(f etcdops.Facts, v etcdops.Verdict, keepDown ...string) Result {
 	}
 	r.Causes = append(r.Causes, c.checkRefusal()...)
 	slices.SortStableFunc(r.Causes, func(a, b etcdops.Cause) int { return rank(a) - rank(b) })
-	r.Kubernetes, r.Threats = c.claim(), slices.Concat(c.warnOfExpiry(), c.warnOfStaleCopies(), c.warnOfRenaming(), c.warnOfTimeouts(), c.warnOfStaleLeases())
+	r.Kubernetes = c.claim()
+	r.Threats = slices.Concat(c.warnOfUpgrades(), c.warnOfExpiry(), c.warnOfStaleCopies(), c.warnOfRenaming(), c.warnOfTimeouts(), c.warnOfStaleLeases())
 	return r
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	cp "github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane/change"
 	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/nodeops"
@@ -225,8 +226,8 @@ var cases = []verdictCase{
 	}, down, "runtime runtime-down", "disabled_plugins"},
 	{"removed flag of the kubelet", func(s scene) {
 		s.failKubelet(`"command failed" err="failed to parse kubelet flag: unknown flag: --network-plugin"`)
-		s.Details.KubeadmFlags = []string{"--network-plugin"}
-	}, down, "kubelet unknown-flag", "kubeadm-flags.env"},
+		s.addFlag(cp.Kubelet, change.FromError, "--network-plugin=cni")
+	}, down, "kubelet unknown-flag", planFix},
 	{"kubelet certificate", func(s scene) { s.failKubelet(); s.expire("kubelet.conf"); s.leaveKubeadm() },
 		down, "certificates kubelet-cert-expired", "--client-name system:node:kube1"},
 
@@ -241,7 +242,8 @@ var cases = []verdictCase{
 	{"removed flag", func(s scene) {
 		s.setFlag(cp.ControllerManager, "cluster-name", cp.Flag{Name: "pod-eviction-timeout"})
 		s.stop(cp.ControllerManager, "Error: unknown flag: --pod-eviction-timeout")
-	}, noDeploys, "manifest unknown-flag", "/--pod-eviction-timeout/d"},
+		s.addFlag(cp.ControllerManager, change.FromError, "--pod-eviction-timeout=5m")
+	}, noDeploys, "manifest unknown-flag", planFix},
 	{"broken YAML after an unknown flag", func(s scene) {
 		*s.manifest(cp.APIServer) = cp.Manifest{Path: s.manifest(cp.APIServer).Path, Error: "yaml: line 16", Line: 17, Indent: 4}
 		s.stop(cp.APIServer, "Error: unknown flag: --authorisation-mode")

@@ -30,7 +30,7 @@ func (c *cluster) claim() etcdops.KubernetesVerdict {
 		member, _ := c.verdict.MemberOn(n.host.Node)
 		k.Nodes[i] = etcdops.KubernetesNode{
 			Node: n.host.Node, API: n.claimAPI(), BrokenLayer: n.findBrokenLayer(), Layers: n.layers,
-			LastChange: n.findLastChange(), Differences: c.invariants.Differences[n.host.Node],
+			LastChange: n.findLastChange(), Differences: c.invariants.Differences[n.host.Node], Changes: n.listChanges(),
 			LacksQuorum: member.State == nodeops.StateNoQuorum && !c.verdict.Quorum.Holds,
 		}
 	}

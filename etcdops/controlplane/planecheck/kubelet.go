@@ -2,6 +2,7 @@ package planecheck
 
 import (
 	"path"
+	"regexp"
 	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -71,6 +72,7 @@ func (n kubeletCheck) checkKubelet() {
 	log := n.Details.KubeletLog
 	swap := recognize(log, logsource.Kubelet, "swap-on")
 	flag, flagLine := findUnknownFlag(log)
+	state := findRejectedState(log)
 	switch {
 	case n.Kubelet.Up():
 		n.checkStaticPodPath()
@@ -85,17 +87,29 @@ func (n kubeletCheck) checkKubelet() {
 		f.Act(restartKubelet)
 	case n.Kubelet.Stopped(), n.kubeletFailedOnStop():
 		n.reportStopped(layer, "kubelet-down", "kubelet-stopped", n.Kubelet)
-	case isRemoved(kubelet, flag) && slices.Contains(n.Details.KubeadmFlags, "--"+flag):
-		file := n.path(kubeadmFlags)
-		n.reportSupervisor(layer, "unknown-flag", "flag-removed", "name", kubelet, "flag", flag, "path", file).Cite("kubelet", flagLine).
-			Act(editFile(file, "s/--"+flag+`=[^ "]* *//`, "--"+flag, ""), restartKubelet)
 	case flag != "":
 		n.reportSupervisor(layer, "unknown-flag", "kubelet-flag", "flag", flag).Cite("kubelet", flagLine)
+	case state != "":
+		n.reportSupervisor(layer, "kubelet-down", "kubelet-state", "path", state).CiteLog("kubelet", grep(log, path.Base(state))).
+			Act(action.Action{Kind: action.MoveAside, Path: state}, restartKubelet)
 	case n.layers[etcdops.LayerRuntime] == etcdops.ClaimFailing, n.kubeletCertExpired(), n.hasKubeletFault():
 		// The kubelet exits because of these, which have their own causes.
 	default:
 		n.reportSupervisor(layer, "kubelet-down", "kubelet-failed").CiteLog("kubelet", log).CiteWords("unit", describeUnit(n.Kubelet)).Symptom = true
 	}
+}
+
+// stateFile matches the checkpoints that the kubelet writes anew if they are missing. It refuses one that is corrupt, or is
+// of another policy, and asks for its deletion (pkg/kubelet/cm, pkg/kubelet/allocation).
+var stateFile = regexp.MustCompile(`checkpoint file \\*"((?:/[\w.-]+)+/(?:cpu_manager|memory_manager|pod_status_manager|allocated_pods|actuated_pods)_state)`)
+
+func findRejectedState(log []controlplane.LogLine) string {
+	for _, l := range log {
+		if found := stateFile.FindStringSubmatch(l.Text); found != nil {
+			return found[1]
+		}
+	}
+	return ""
 }
 
 func (n kubeletCheck) hasKubeletFault() bool {

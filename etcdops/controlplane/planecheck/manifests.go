@@ -110,16 +110,13 @@ func (n manifestCheck) checkFlags(name string, m controlplane.Manifest) {
 	}
 	args := []any{"name", name, "flag", rejected, "path", m.Path, "line", flag.Line}
 	const layer, id = etcdops.LayerManifest, "unknown-flag"
-	switch meant := n.guessFlag(name, m, rejected); {
-	case flag.Line > 0 && isRemoved(name, rejected):
-		n.report(layer, id, "flag-removed", args...).Cite(etcdops.EvidenceSource(name), line).
-			Act(editFile(m.Path, fmt.Sprintf("%d{/--%s/d;}", flag.Line, rejected), "--"+rejected, ""), restartKubelet)
-	case flag.Line > 0 && meant != "":
-		n.report(layer, id, "flag-typo", append(args, "meant", meant)...).Cite(etcdops.EvidenceSource(name), line).
-			Act(editFile(m.Path, fmt.Sprintf("%ds/--%s/--%s/", flag.Line, rejected, meant), "--"+rejected, "--"+meant), restartKubelet)
-	default:
+	meant := n.guessFlag(name, m, rejected)
+	if flag.Line == 0 || meant == "" {
 		n.report(layer, id, "flag", args...).Cite(etcdops.EvidenceSource(name), line)
+		return
 	}
+	n.report(layer, id, "flag-typo", append(args, "meant", meant)...).Cite(etcdops.EvidenceSource(name), line).
+		Act(editFile(m.Path, fmt.Sprintf("%ds/--%s/--%s/", flag.Line, rejected, meant), "--"+rejected, "--"+meant), restartKubelet)
 }
 
 // expects reports whether the node is meant to run a component. Files that kubeadm wrote for it do not suffice: it must

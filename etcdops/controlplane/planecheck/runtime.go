@@ -2,7 +2,6 @@ package planecheck
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -28,13 +27,14 @@ func (n runtimeCheck) checkRuntime() {
 	if answered || n.Runtime.Up() {
 		n.layers[etcdops.LayerRuntime] = etcdops.ClaimWorking
 	}
-	name := strings.TrimSuffix(n.Runtime.Name, ".service")
+	name := n.Runtime.Program()
 	switch noCRI := recognize(n.Details.KubeletLog, logsource.Kubelet, "runtime-down/cri"); {
 	case (n.Runtime.Down() && !answered || n.Details.CRIError != "") && n.checkRuntimeState():
 	case n.Runtime.Stopped() && !answered:
 		n.reportStopped(etcdops.LayerRuntime, "runtime-down", "runtime-stopped", n.Runtime)
 	case n.Runtime.Down() && !answered:
-		n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "runtime-failed", "unit", name).CiteWords("unit", describeUnit(n.Runtime))
+		n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "runtime-failed", "unit", name).
+			CiteLog(name, n.Details.RuntimeLog).CiteWords("unit", describeUnit(n.Runtime))
 	case len(noCRI) > 0 && n.Details.CRIDisabled:
 		file := n.path(containerdConfig)
 		n.reportSupervisor(etcdops.LayerRuntime, "runtime-down", "cri-disabled", "path", file).CiteLog("kubelet", noCRI).

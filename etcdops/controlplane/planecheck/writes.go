@@ -6,6 +6,8 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane/action"
+	"github.com/novatui/novatui/internal/sideeffect"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -98,6 +100,10 @@ func (c *cluster) checkRefusal() []etcdops.Cause {
 		Layer: etcdops.LayerAPIServer, ID: "write-refused", Confidence: etcdops.Certain, Symptom: run.Refuser.Name == "" && !run.Forbidden(),
 		Title: msg.M("plane."+words+".title", args...), Why: msg.M("plane."+words+".why", args...), Do: []msg.Msg{msg.M("plane."+words+".do", args...)},
 		Evidence: []etcdops.Evidence{{Source: "api", Node: n.Name, Text: run.Reply.Text}},
+	}
+	if words == "webhook" && !c.operated() && !n.host.Platform.Foreign() {
+		effect := sideeffect.New(sideeffect.Webhook, n.Name, "webhook", "object", object)
+		f.Act(action.Action{Kind: action.Unregister, Path: object, SideEffects: []sideeffect.Effect{effect}})
 	}
 	if run.Refused() {
 		f.DoNot = []msg.Msg{msg.M("plane.refused.dont")}
