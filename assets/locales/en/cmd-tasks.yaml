@@ -4,7 +4,8 @@ help.group.inspect: "Inspect:"
 help.status.short: "Show the cluster's health, the cause and the command to run"
 help.status.long: |-
   Print the state of the cluster, the cause and the command that repairs it, followed
-  by the members and the main evidence. Nothing is changed.
+  by the members and the main evidence. On a node that works, it only writes the record
+  that novatui changes compares with.
 
   With -o wide, it also prints all evidence, the last changes, the other fixes and the
   snapshots. The flags, the JSON and the exit statuses are those of diagnose.
