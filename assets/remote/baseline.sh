@@ -73,7 +73,7 @@ for entry in $paths; do
 	if [ -f "$f" ] && [ -r "$f" ]; then
 		set -- "$@" "$f"
 		case $entry in binary*) ;; *) hashed=$hashed$newline$f ;; esac
-	elif ! exists "$f" && [ -x "$(present "$f")" ]; then printf '|%s\n' "$f"; fi
+	elif ! exists "$f" && [ -x "$(present "$f")" ]; then printf '|%s %s\n' "$(stat -L -c %Z -- "$(present "$f")")" "$f"; fi
 	case $entry in config*) configs=$configs$newline$f ;; esac
 done
 echo '@stat'

@@ -61,6 +61,9 @@ func (b *Baselines) AddChanges(ctx context.Context, f etcdops.Facts, suspects ma
 		if peer >= 0 {
 			others[i].Peer, others[i].Translation = surveys[peer], controlplane.Translation{From: identify(f, nodes[peer]), To: identify(f, n)}
 		}
+		if !n.Read.OK() {
+			nodes[i].IssuingConfig = others[i].IssuingConfig
+		}
 		if programs, isWanted := suspects[n.Name]; isWanted && surveys[i] != nil {
 			nodes[i].Changes, nodes[i].Baseline = surveys[i].Compare(others[i], programs), surveys[i].Describe()
 		}
@@ -104,12 +107,12 @@ func identify(f etcdops.Facts, n controlplane.Node) controlplane.Identity {
 // readFromEtcd returns the mirror pods of some programs on a node, and the cluster's config for the kubelet.
 func (b *Baselines) readFromEtcd(ctx context.Context, f etcdops.Facts, n controlplane.Node, programs []string) baseline.Elsewhere {
 	host, _ := f.NodeByName(n.Name)
-	registry := host.Platform.Traits().Registry
+	registry := f.Platform().Traits().Registry
 	certified, _ := n.FindCertifiedName()
 	podKey := func(name string) string {
 		return registry + "/pods/kube-system/" + name + "-" + cmp.Or(certified, n.KubeletFlags.Name, strings.ToLower(host.Host.Hostname))
 	}
-	query := mirrorpod.Query{Others: []string{registry + "/configmaps/kube-system/kubelet-config"}}
+	query := mirrorpod.Query{Others: []string{registry + "/configmaps/kube-system/kubelet-config", registry + "/configmaps/kube-system/kubeadm-config"}}
 	for _, name := range controlplane.StaticPods() {
 		query.Pods = append(query.Pods, podKey(name))
 	}
@@ -117,6 +120,9 @@ func (b *Baselines) readFromEtcd(ctx context.Context, f etcdops.Facts, n control
 	found := baseline.Elsewhere{Pods: map[string]baseline.MirrorPod{}}
 	for _, stored := range values[query.Others[0]] {
 		found.KubeletConfig = baseline.ParseKubeletConfig(stored)
+	}
+	for _, stored := range values[query.Others[1]] {
+		found.IssuingConfig = baseline.ParseIssuingConfig(stored)
 	}
 	for _, name := range programs {
 		var ledUntil time.Time

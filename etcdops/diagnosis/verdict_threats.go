@@ -64,7 +64,7 @@ func describeSilentKubelets(view clusterView, k etcdops.KubernetesVerdict) []msg
 	mayBeLost := ""
 	for _, name := range view.facts.Kubernetes.SilentNodes() {
 		at := slices.IndexFunc(view.nodes, func(c *nodeCase) bool {
-			return c.facts.Reachable && (sameMachine(c.facts.Host.Hostname, name) || sameMachine(c.facts.Node, name))
+			return c.facts.Reachable && (etcdops.IsSameMachine(c.facts.Host.Hostname, name) || etcdops.IsSameMachine(c.facts.Node, name))
 		})
 		switch {
 		case at < 0:

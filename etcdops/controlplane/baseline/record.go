@@ -119,8 +119,8 @@ func (s *Survey) hasProven(program string) bool {
 	return !slices.ContainsFunc(s.listAllEntries(), func(e entry) bool {
 		earlier, has := s.findRecorded(e)
 		f := s.files[e.path]
-		// When a file was deleted is unknown, and so is whether the program has started since.
-		isGone := has && slices.Contains(s.missing, e.path) && started.Before(earlier.served)
+		// When exactly a file was deleted is unknown, and so is whether the program has started since.
+		isGone := has && !s.missing[e.path].IsZero() && started.Before(earlier.served)
 		return e.program == program && e.kind == config && (isGone || s.isUnread(program, f) && f.sum != earlier.sum)
 	})
 }

@@ -279,9 +279,7 @@ func (n *node) describeCulprit(culprit Suspect, violations []violation) Culprit 
 	} else if at := slices.IndexFunc(parties, func(s Suspect) bool { return s != culprit }); at >= 0 {
 		f.Other = parties[at]
 	}
-	if f.Correction = n.correctFlag(culprit, violations); f.Kind == Missing || f.Kind == Unmounted {
-		f.Correction = n.correctPath(culprit)
-	}
+	f.Correction = n.correctFlag(culprit, violations)
 	for _, v := range violations {
 		if !slices.ContainsFunc(f.Evidence, func(m msg.Msg) bool { return reflect.DeepEqual(m, v.evidence) }) {
 			f.Evidence = append(f.Evidence, v.evidence)
