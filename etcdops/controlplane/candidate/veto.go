@@ -179,7 +179,9 @@ func (r ranker) isUpgraded(f change.File) bool {
 func (r ranker) keepsKeyPair(f change.File) bool {
 	base := strings.TrimSuffix(strings.TrimSuffix(f.Path, ".crt"), ".pub")
 	key, _ := r.node.File(base + ".key")
-	return (f.IsUnusable || key.State == controlplane.FilePresent) && !slices.ContainsFunc(r.node.Changes, func(other change.File) bool {
-		return other.Path != f.Path && other.Kind == change.Replaced
+	hasKey := key.State == controlplane.FilePresent
+	return (f.IsUnusable || hasKey) && !slices.ContainsFunc(r.node.Changes, func(other change.File) bool {
+		// A certificate that is lost beside its own, unchanged key was not replaced, whatever has been issued since.
+		return other.Path != f.Path && other.Kind == change.Replaced && (other.Path == key.Path || !f.IsUnusable || !hasKey)
 	})
 }
