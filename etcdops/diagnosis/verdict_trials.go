@@ -22,7 +22,7 @@ func (p planeAdviser) offerTrials(v *etcdops.Verdict, plane []etcdops.Cause) {
 		isTaken := slices.ContainsFunc(slices.Concat(plane, tried), func(other etcdops.Cause) bool {
 			return other.Node == c.Node && (other.BlocksEtcd || other.Trial != nil && other.Trial.Program == controlplane.Etcd)
 		})
-		if !mayBeEdit || isTaken || len(c.Actions) > 0 || !p.failsToStart(*v, c.Node) {
+		if !mayBeEdit || isTaken || len(c.Actions) > 0 || !p.failsToStart(*v, c.Node) && !p.servesNobody(*v, c) {
 			continue
 		}
 		n, _ := p.facts.NodeByName(c.Node)
@@ -35,6 +35,13 @@ func (p planeAdviser) offerTrials(v *etcdops.Verdict, plane []etcdops.Cause) {
 	if len(tried) > 0 {
 		v.Recommended, v.Second = recommendFix("plane.rec.fix", tried)
 	}
+}
+
+// servesNobody reports whether the only member runs with a wrong config, while no API server works. A restart costs nothing then.
+func (p planeAdviser) servesNobody(v etcdops.Verdict, c etcdops.Cause) bool {
+	n, _ := p.facts.NodeByName(c.Node)
+	return c.ID == "bad-config" && v.Quorum.Voters == 1 && v.Quorum.Holds && v.Kubernetes.State == etcdops.KubernetesDown &&
+		n.Platform == nodeops.PlatformKubeadm && !n.Service.Held
 }
 
 // failsToStart reports whether a member ends by itself or has lost its manifest, may be started, and has no other recommendation than to see why.

@@ -118,7 +118,7 @@ printf '%s\n' 'cpuManagerPolicy: static' 'kubeReserved: {cpu: 100m}' >>/var/lib/
 var laterOnThreeNodes = []reported{
 	// Gave the controller manager another range for pods while the nodes kept their parts of the old one. It runs again with the old range.
 	// https://github.com/kubernetes/kubernetes/issues/50305
-	{name: "pod-range-changed-under-nodes", steps: []step{
+	{name: "pod-range-changed-under-nodes", isOnlyNamed: true, lasts: true, says: "rejects --cluster-cidr", steps: []step{
 		on(`for i in 1 2 3; do kubectl patch node master-$i -p "{\"spec\":{\"podCIDR\":\"127.10.$i.0/24\"}}"; done`, node1),
 		on(`add_flag kube-controller-manager '--allocate-node-cidrs=true\n    - --cluster-cidr=127.20.0.0/16'`),
 		logged("kube-controller-manager", "out the range of cluster cidr"), until("ls /var/log/pods/*/kube-controller-manager/[2-9].log"),

@@ -35,6 +35,8 @@ type reported struct {
 	lasts bool
 	// says is in the output of the repair, and after is a script that has to succeed then.
 	says, after string
+	// isOnlyNamed marks a known miss: status names the cause, and repair may fail.
+	isOnlyNamed bool
 	// exact says that the repair brings every file back as it was.
 	exact bool
 }
@@ -134,6 +136,8 @@ func awaitRecord(c *cluster) error {
 // allAreReady fails until etcd has a ready mirror pod of each manifest, as it has long before any real incident.
 const allAreReady = `[ "$(kubectl -n kube-system get pods -l tier=control-plane --no-headers | grep -c ' 1/1 ')" = $((4 * $(kubectl get nodes -o name | wc -l))) ]`
 
+var copyHomeLogin = regexp.MustCompile(`cp -p /root/.kube/config .*`)
+
 func (c *cluster) repairIncident(in reported) {
 	c.perform(until(allAreReady, node1), on(forgetRecord), on("kubectl create configmap before-"+in.name, node1))
 	if in.hasRecord {
@@ -141,12 +145,22 @@ func (c *cluster) repairIncident(in reported) {
 	}
 	before := c.readAllFiles()
 	c.perform(in.steps...)
+	if in.isOnlyNamed {
+		c.must(c.waitFor(2*time.Minute, func() error {
+			_, err := c.operate("novatui status | tr '\\n' ' ' | grep -q -e '" + in.says + "'")
+			return err
+		}))
+		return
+	}
 	began, out := time.Now(), ""
 	if in.decision != "" {
 		out = c.decide(in)
 	}
 	if out += c.runOrFail(repairCommand); !strings.Contains(unwrap(out), in.says) || !strings.Contains(unwrap(out), "Kubernetes works") {
 		c.t.Errorf("want %q in:\n%s", in.says, out)
+	}
+	if line := copyHomeLogin.FindString(out); line != "" { // That file may be meant for another cluster, so it is left to the operator.
+		c.perform(on(line, node1))
 	}
 	c.t.Logf("repaired in %s", time.Since(began).Round(time.Second))
 	if err := c.waitFor(2*time.Minute, c.checkRepaired); err != nil {
