@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -65,4 +66,14 @@ func (p *prober) recordBaseline(ctx context.Context, f etcdops.Facts, v etcdops.
 		}
 	}
 	_ = p.collector.Baselines().Record(ctx, f, serving)
+}
+
+// Inspect is Diagnose for a person who asks how the cluster is. On one that works, it also finds the edits that the next
+// restart will meet. A node that cannot be read has none.
+func (s *Session) Inspect(ctx context.Context) (etcdops.Facts, etcdops.Verdict, error) {
+	f, v, err := s.Diagnose(ctx)
+	if err == nil && v.State == etcdops.ClusterHealthy && !v.Kubernetes.IsBroken() {
+		f, v, _ = s.AddChanges(ctx, f, v)
+	}
+	return f, v, cmp.Or(err, ctx.Err())
 }

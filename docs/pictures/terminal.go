@@ -50,7 +50,7 @@ func (t *terminal) exec(program string, args ...string) string {
 	}
 	cmd := exec.CommandContext(t.ctx, program, args...) //nolint:gosec // tmux, or the program that was named
 	cmd.Dir = t.dir
-	cmd.Env = append(os.Environ(), "XDG_STATE_HOME="+filepath.Join(t.dir, "state"), "LANG=C.UTF-8", "LC_ALL=C.UTF-8", "COLORTERM=truecolor")
+	cmd.Env = append(os.Environ(), "XDG_STATE_HOME="+filepath.Join(t.dir, "state"), "XDG_CONFIG_HOME="+t.dir, "LANG=C.UTF-8", "LC_ALL=C.UTF-8", "COLORTERM=truecolor")
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.err = fmt.Errorf("%s %s: %w: %s", program, strings.Join(args, " "), err, out)

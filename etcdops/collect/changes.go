@@ -28,6 +28,13 @@ type Baselines struct {
 	mu sync.Mutex
 	// mirrors has the last reading for each node. A run diagnoses every two seconds, and a reading takes the entire WAL.
 	mirrors map[string]mirrorReading
+	// surveys has the last one of each node, so that one diagnosis is compared and recorded from the same.
+	surveys map[string]takenSurvey
+}
+
+type takenSurvey struct {
+	factsOf time.Time
+	survey  *baseline.Survey
 }
 
 type mirrorReading struct {
@@ -89,12 +96,22 @@ func (b *Baselines) Record(ctx context.Context, f etcdops.Facts, nodes []string)
 }
 
 func (b *Baselines) survey(ctx context.Context, f etcdops.Facts, n controlplane.Node) (*baseline.Survey, error) {
+	b.mu.Lock()
+	last := b.surveys[n.Name]
+	b.mu.Unlock()
+	if last.survey != nil && last.factsOf.Equal(f.CollectedAt) {
+		return last.survey, nil
+	}
 	conn, err := b.access.conns.Conn(ctx, n.Name)
 	if err != nil {
 		return nil, fmt.Errorf("connecting to %s: %w", n.Name, err)
 	}
 	host, _ := f.NodeByName(n.Name)
-	return baseline.Read(ctx, conn, baseline.Node{Host: host, Plane: n})
+	survey, err := baseline.Read(ctx, conn, baseline.Node{Host: host, Plane: n})
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.surveys[n.Name] = takenSurvey{f.CollectedAt, survey}
+	return survey, err
 }
 
 func identify(f etcdops.Facts, n controlplane.Node) controlplane.Identity {

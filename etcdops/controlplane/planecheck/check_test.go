@@ -414,7 +414,7 @@ func TestExpiredCopyOfAdminConfIsReplaced(t *testing.T) {
 	for _, file := range []string{admin, home} {
 		testkit.Must(t, os.Mkdir(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(file), 0o600))
 	}
-	warnings := planecheck.Check(*s.Facts, etcdops.Verdict{State: etcdops.ClusterHealthy}).Threats
+	warnings := planecheck.Check(*s.Facts, etcdops.Verdict{State: etcdops.ClusterHealthy}).Risks.ListWarnings()
 	if len(warnings) != 1 {
 		t.Fatalf("got %v", warnings)
 	}
