@@ -4,8 +4,11 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane/baseline"
 	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
@@ -53,6 +56,18 @@ func (s *Session) AddChanges(ctx context.Context, f etcdops.Facts, v etcdops.Ver
 // node that cannot take it, as with a full disk, keeps the record that it has.
 func (s *Session) RecordBaseline(ctx context.Context, f etcdops.Facts, v etcdops.Verdict) {
 	s.prober.recordBaseline(ctx, f, v)
+}
+
+// RecordAll is RecordBaseline if the entire control plane has worked for long enough to be recorded, and reports whether it has.
+func (s *Session) RecordAll(ctx context.Context, f etcdops.Facts, v etcdops.Verdict) bool {
+	isYoung := func(c controlplane.Component) bool { return c.Younger(baseline.SettleTime + time.Second) }
+	if v.Kubernetes.State != etcdops.KubernetesWorking || slices.ContainsFunc(f.ControlPlane.Nodes, func(n controlplane.Node) bool {
+		return slices.ContainsFunc(n.Components, isYoung)
+	}) {
+		return false
+	}
+	s.RecordBaseline(ctx, f, v)
+	return true
 }
 
 func (p *prober) recordBaseline(ctx context.Context, f etcdops.Facts, v etcdops.Verdict) {

@@ -68,7 +68,7 @@ func run(program, out string, all bool) (err error) {
 func (t *terminal) openBroken(fault string) {
 	t.lab("break", fault)
 	t.open("--cluster", filepath.Join(t.dir, "lab", "novatui.yaml"))
-	t.waitFor(`› (Rejoin member|Restore snapshot).*★`)
+	t.waitFor(`› (Rejoin member|Restore).*★`)
 }
 
 // recordRepair makes the README's recording, in real time.
@@ -176,7 +176,7 @@ func showClusters(t *terminal) {
 			_ = exec.CommandContext(t.ctx, t.program, "lab", "--dir", filepath.Join(t.dir, name), "down").Run()
 		}() //nolint:gosec // also after an error
 		t.exec("sh", "-c", add, name, name)
-		t.exec(t.program, "backup", name+"-backups/", "--cluster", name)
+		t.exec(t.program, "backup", "--full", name+"-backups/", "--cluster", name)
 	}
 	t.exec(t.program, "rehearse", "staging-backups")
 	t.open()

@@ -123,7 +123,8 @@ func (t *terminal) drawScreen(name string, at size, lang string) string {
 		last = plain
 		return settled && len(lines) == at.h && strings.Count(lines[at.h-2], "─") == at.w-2 && cyrillic.MatchString(lines[at.h-1]) == (lang == "ru")
 	})
-	return svg(screen, at)
+	const home = "/home/operators" // It takes the place of the temporary directory, in the same width.
+	return svg(strings.ReplaceAll(screen, t.dir, home[:min(len(home), len(t.dir))]), at)
 }
 
 // shootVariants takes pictures of the screen in every size and language. A question takes no keys but its answer, so

@@ -25,10 +25,6 @@ func TestLaterIncidentsOnOneNode(t *testing.T) { repairReported(t, 1, laterOnOne
 
 func TestLaterIncidentsOnThreeNodes(t *testing.T) { repairReported(t, 3, laterOnThreeNodes) }
 
-const addToScheduler = `printf '%s\n' 'apiVersion: kubescheduler.config.k8s.io/v1' 'kind: KubeSchedulerConfiguration' >/etc/kubernetes/tuning.yaml
-edit kube-scheduler 's#^    - --leader-elect=true$#    - --config=/etc/kubernetes/tuning.yaml\n&#
-	s#\([pP]ath: /etc/kubernetes\)/scheduler.conf$#\1#; s#type: FileOrCreate#type: Directory#'`
-
 const addProxyLogin = `for name in kube-controller-manager kube-scheduler; do
 	edit $name 's#^    image: .*#    env:\n    - name: HTTPS_PROXY\n      value: http://ops:` + secretInFile + `@127.0.0.1:3128\n&#'
 done`
@@ -39,11 +35,6 @@ mkdir -p /mnt/var /var/log/archive; mount -t tmpfs -o size=300m,mode=755 var /mn
 cp -a --sparse=always /var/lib/etcd /mnt/var/etcd; mount --bind /mnt/var/etcd /var/lib/etcd; mount --bind /mnt/var/log /var/log/archive
 head -c 2M /dev/zero >/var/log/archive/audit.log.1; head -c 2M /dev/zero >/var/log/archive/messages
 head -c 400M /dev/zero >/var/log/archive/messages.1 || true
-systemctl start kubelet`
-
-// retag writes the version of Debian's package as the images' tag, in the same edit that turns encryption on.
-const retag = "systemctl stop kubelet\n" + encryptByHand + `
-for name in kube-apiserver kube-controller-manager kube-scheduler; do edit $name 's/^    image: .*/&-1.1/'; done
 systemctl start kubelet`
 
 // replaceCAs makes new CAs by hand, and renews all with them. A copy of the directory is made before.
@@ -67,31 +58,29 @@ func listPublic(last string) []reported {
 	}
 	return []reported{
 		{name: "removed-feature-gate", exact: true, says: "--feature-gates=RemoveSelfLink=false", steps: []step{
-			on("add_flag kube-apiserver --feature-gates=RemoveSelfLink=false", node1), logged("kube-apiserver", "RemoveSelfLink", node1),
+			asInDrill("old-guide", node1), logged("kube-apiserver", "RemoveSelfLink", node1),
 		}},
 		{name: "secure-port-changed", exact: true, steps: []step{
 			on("edit kube-apiserver s/--secure-port=6443/--secure-port=8081/", last), logged("kube-apiserver", "Serving securely on .*:8081", last),
 		}},
 		{name: "scheduler-config-without-kubeconfig", after: "rm /etc/kubernetes/tuning.yaml; ! grep -q tuning $manifests/kube-scheduler.yaml", steps: []step{
-			on(addToScheduler), exited("kube-scheduler"),
+			asInDrill("pods-pending"), exited("kube-scheduler"),
 		}},
 		{name: "proxy-variable-in-manifests", exact: true, steps: []step{on(addProxyLogin), logged("kube-scheduler", "proxyconnect"), showChanges}},
 		{name: "upgrade-wrote-wrong-etcd-servers", steps: []step{
 			on("edit kube-apiserver 's#--etcd-servers=.*#--etcd-servers=https://127.0.1.1:2379#'", last), logged("kube-apiserver", "127.0.1.1:2379", last),
 		}},
 		{name: "kubelet-flag-removed-by-upgrade", after: "! grep -q network-plugin " + kubeletFlags, steps: []step{
-			on(`sed -i 's/^KUBELET_KUBEADM_ARGS="/&--network-plugin=cni /' ` + kubeletFlags + "\n" + removeAllPods + "systemctl start kubelet"),
-			kubeletLogged("unknown flag: --network-plugin"),
+			asInDrill("patch-night"), kubeletLogged("unknown flag: --network-plugin"),
 		}},
 		{name: "static-pod-path-changed", exact: true, steps: []step{
-			on("mkdir /etc/kubelet.d; sed -i 's#^staticPodPath: .*#staticPodPath: /etc/kubelet.d#' "+kubeletConfig+"\n"+removeAllPods+"systemctl start kubelet", last),
+			asInDrill("silent-node", last),
 		}},
-		{name: "swap-back-after-reboot", after: "! grep -q '^/swap' /etc/fstab", steps: []step{
-			on(swapOn+"\n"+removeAllPods+"systemctl start kubelet", node1), kubeletLogged("swap on is not supported", node1),
+		{name: "swap-back-after-reboot", after: "! grep -q '^/.*swap' /etc/fstab", steps: []step{
+			asInDrill("first-reboot", node1), kubeletLogged("swap on is not supported", node1),
 		}},
 		{name: "cgroup-driver-changed-in-runtime", exact: true, steps: []step{
-			on(removeAllPods + "sed -i 's/SystemdCgroup = false/SystemdCgroup = true/' " + containerdConfig + "; systemctl restart containerd kubelet"),
-			kubeletLogged("expected cgroupsPath"),
+			asInDrill("fresh-defaults"), kubeletLogged("expected cgroupsPath"),
 		}},
 		{name: "etcd-certificates-expired", steps: []step{
 			expire(etcdCertificates, apiEtcdCertificate), on("kill_containers 'etcd|kube-apiserver'"), logged("etcd", "certificate has expired|bad certificate"),
@@ -102,11 +91,11 @@ func listPublic(last string) []reported {
 		}},
 		{
 			name: "webhook-blocks-after-outage", override: "webhook", decision: "fix-cause --node " + node1, says: "create -f /var/lib/novatui/",
-			steps: []step{on(applyObjects(deadWebhook, "ValidatingWebhookConfiguration", "configmaps"), node1), until("! "+createConfigMap, node1)},
-			after: "[ $HOSTNAME != " + node1 + " ] || { kubectl create -f /var/lib/novatui/*/files/1-gate/old; kubectl delete validatingwebhookconfiguration gate; }",
+			steps: []step{asInDrill("cannot-deploy", node1), until("! "+createConfigMap, node1)},
+			after: "[ $HOSTNAME != " + node1 + " ] || { kubectl create -f /var/lib/novatui/*/files/1-policy-agent/old; kubectl delete validatingwebhookconfiguration policy-agent; }",
 		},
 		{name: "package-version-as-image-tag", lasts: true, after: "grep -q encryption-provider $manifests/kube-apiserver.yaml", steps: []step{
-			on(retag), kubeletLogged("ErrImagePull"),
+			on("systemctl stop kubelet\n" + encryptByHand), asInDrill("shortcut"), on("systemctl start kubelet"), kubeletLogged("ErrImagePull"),
 		}},
 		{
 			name: "logs-fill-etcd-volume", lasts: true, override: "deleted-logs", decision: "fix-cause --node " + last, says: "-/var/log/archive/messages.1",

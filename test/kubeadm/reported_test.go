@@ -43,10 +43,10 @@ type reported struct {
 
 var editedManifests = []reported{
 	{name: "rejected-value-beside-a-new-flag", after: "grep -q -e --profiling=false $manifests/kube-apiserver.yaml; grep -q =Node,RBAC $manifests/kube-apiserver.yaml", steps: []step{
-		on(`edit kube-apiserver 's/Node,RBAC/Node,RBCA/; s/^    - kube-apiserver$/&\n    - --profiling=false/'`), logged("kube-apiserver", "RBCA"),
+		asInDrill("audit-week"), logged("kube-apiserver", "RBCA"),
 	}},
 	{name: "manifest-is-no-yaml", exact: true, steps: []step{
-		on(`edit kube-controller-manager 's/^  hostNetwork: true/ hostNetwork: [true/'` + "\n" + removeAllPods + "systemctl start kubelet"), kubeletLogged("Could not process manifest"),
+		asInDrill("no-replicas"), kubeletLogged("Could not process manifest"),
 	}},
 	{name: "scheduler-manifest-deleted", exact: true, steps: []step{on("rm $manifests/kube-scheduler.yaml"), until(`[ -z "$(containers kube-scheduler)" ]`)}},
 	{name: "etcd-manifest-deleted", exact: true, steps: []step{on("rm $manifests/etcd.yaml"), until(`[ -z "$(containers etcd)" ]`)}},

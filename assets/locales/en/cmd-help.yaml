@@ -203,6 +203,7 @@ help.lab.up.long: |-
   closed.
 
   DIR must be new or empty; without --dir, a temporary directory is created.
+  With --platform kubeadm, the lab runs a real Kubernetes if its programs are in PATH.
 help.flag.new-dir: "new or empty `DIR` for the lab"
 help.flag.spare-of-lab: "number of spare nodes without etcd: `N`"
 help.flag.members-of-lab: "number of members: `N`, 1 to 9"

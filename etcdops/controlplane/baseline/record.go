@@ -65,8 +65,8 @@ func (s *Survey) locateCopy(r recorded) string {
 	return s.node.Host.Root + script.Dir + "/baseline/files/" + r.sum
 }
 
-// settleTime is how long a program must have run before its files count as working. Most that fail do so at once.
-const settleTime = 30 * time.Second
+// SettleTime is how long a program must have run before its files count as working. Most that fail do so at once.
+const SettleTime = 30 * time.Second
 
 // Record writes the node's record. The caller has seen the node serve. A program that has not been shown to work with
 // all its files keeps its earlier entries.
@@ -113,7 +113,7 @@ func (s *Survey) buildIndex() []recorded {
 // manifest at once, so one that was only touched is as good as before.
 func (s *Survey) hasProven(program string) bool {
 	started, runs := s.started[program]
-	if program != change.Host && (!runs || s.now.Sub(started) < settleTime) {
+	if program != change.Host && (!runs || s.now.Sub(started) < SettleTime) {
 		return false
 	}
 	return !slices.ContainsFunc(s.listAllEntries(), func(e entry) bool {
