@@ -35,8 +35,9 @@ func TestAttentionShowsThePotentialLoss(t *testing.T) {
 	v.Verdict.PotentialLoss = etcdops.PotentialLoss{
 		DatabasesLost: etcdops.LossEstimate{Source: etcdops.LossSourceUnknown},
 		DisksLost:     etcdops.LossEstimate{Source: etcdops.LossSourceArchive, Seconds: new(int64(600))},
+		Warnings:      []msg.Msg{msg.M("archive.stopped", "time", "03:00", "dir", "/backup")},
 	}
-	v.Warnings = []msg.Msg{msg.M("archive.stopped", "time", "03:00", "dir", "/backup")}
+	v.Warnings = v.Verdict.PotentialLoss.Warnings // They reach the screen as risks.
 	got := strings.Join(v.ListAttention(200), "\n")
 	for _, want := range []string{
 		"? If all members' databases became corrupt now, the data loss would be unknown: no usable backup was found\n",
