@@ -3,7 +3,8 @@ package backend
 import (
 	"context"
 
-	"github.com/novatui/novatui/app/readiness"
+	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 )
 
 // Clusters is what the list of clusters needs from the program, where there are several
@@ -26,7 +27,8 @@ type Entry struct {
 
 // Glance is how a cluster was found.
 type Glance struct {
-	readiness.Summary
+	State etcdops.ClusterState
+	Said  msg.Msg // as the diagnosis words it
 	// Login: nothing is known, because a login would have asked the operator something.
 	Login bool
 }

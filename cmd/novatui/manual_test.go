@@ -86,9 +86,7 @@ func listCalls(script string) ([][]string, error) {
 
 // parseCall returns why the command line rejects the arguments. A mention in a sentence may leave out the operands.
 func parseCall(args []string, isMention bool) error {
-	root := newRoot(&program{})
-	root.InitDefaultHelpCmd()
-	cmd, rest, err := root.Find(args)
+	cmd, rest, err := newRoot(&program{}).Find(args)
 	if err == nil {
 		err = cmd.ParseFlags(rest)
 	}

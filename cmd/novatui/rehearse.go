@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"os"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -23,7 +22,7 @@ func newRehearse(term *terminal, sessions *connector) *cobra.Command {
 	o := &rehearseOptions{term: term, sessions: sessions}
 	cmd := &cobra.Command{
 		Use:     "rehearse [FILE|DIR]",
-		GroupID: groupCommon,
+		GroupID: groupLearn,
 		Example: `  novatui rehearse backup.db.tar.gz
   novatui rehearse /backup
   novatui rehearse --nodes ops@m1
@@ -45,13 +44,7 @@ func (o *rehearseOptions) run(ctx context.Context, file string) error {
 	if err := cmp.Or(o.Check(), err); err != nil {
 		return err
 	}
-	o.JSON, o.Version, o.Dirs = format == "json", currentVersion().Version, o.term.env.stateDir()
-	if info, err := os.Stat(file); err == nil && info.IsDir() && o.sessions.finder.isNamed() {
-		if o.Session, err = o.sessions.open(ctx, toRead); err != nil {
-			return err
-		}
-		defer o.Session.Close()
-	}
+	o.JSON, o.Version = format == "json", currentVersion().Version
 	if file == "" {
 		dir, err := scratch.New("")
 		if err != nil {

@@ -77,15 +77,11 @@ func newRoot(p *program) *cobra.Command {
 			w.commands = append(w.commands, cmd.Name())
 		}
 	}
-	var listsAll bool
-	root.SetHelpCommand(newHelp(&listsAll))
+	root.SetHelpCommand(newHelp())
 	root.SetHelpCommandGroupID(groupProgram)
 	help := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
 		speakHelp(term.msgs(), root)
-		if cmd == root && !listsAll {
-			keepCommonCommands(term.msgs(), root)
-		}
 		if cmd == root {
 			defer fmt.Fprint(cmd.OutOrStdout(), cutIntroduction(term.msgs(), root))
 		}
@@ -163,11 +159,10 @@ func oneOf(list []string) msg.Msg { return msg.M("usage.hint.one-of", "list", li
 
 // newHelp is cobra's help command, with a usage error where cobra would print
 // the help of the program and succeed.
-func newHelp(listsAll *bool) *cobra.Command {
-	cmd := &cobra.Command{
+func newHelp() *cobra.Command {
+	return &cobra.Command{
 		Use: "help [COMMAND]",
-		Example: `  novatui help --all
-  novatui help plan
+		Example: `  novatui help plan
   novatui help lab break`,
 		ValidArgsFunction: completeCommands,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -182,8 +177,6 @@ func newHelp(listsAll *bool) *cobra.Command {
 			return found.Help()
 		},
 	}
-	cmd.Flags().BoolVar(listsAll, "all", false, "help.flag.all-commands")
-	return cmd
 }
 
 func completeCommands(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {

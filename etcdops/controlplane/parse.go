@@ -144,9 +144,8 @@ func parseDetails(out []byte, kubelet Unit) (Details, error) {
 			d.Balancers = parseUnits(s.Lines)
 		case "no-image":
 			d.WithoutImage = append(d.WithoutImage, s.Arg)
-		case "sandbox-images":
-			for _, image := range s.Quoted[:min(len(s.Quoted), maxErrors)] {
-				d.SandboxImages = append(d.SandboxImages, clip(image))
+			for _, image := range s.Quoted {
+				d.OtherImages = append(d.OtherImages, clip(image))
 			}
 		case "negotiated":
 			d.CgroupNegotiated = true

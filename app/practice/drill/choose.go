@@ -32,7 +32,7 @@ func (s Store) Choose(all []drills.Scenario, args []string, onStaging bool) (dri
 	}
 	if len(args) == 0 {
 		done, err := drills.History(s.HistoryFile())
-		next, found := drills.Next(all, done, onStaging)
+		next, found := drills.Next(all, done)
 		if !found && len(all) > 0 { // All lack a program, and starting one says which.
 			next = all[0]
 		}
@@ -86,7 +86,6 @@ func (d Driver) selectPlayable(folder string, names []string, onStaging bool) (p
 			return nil, newUnknownError(name, all)
 		}
 	}
-	var unavailable []drills.Scenario
 	for _, s := range all {
 		named := slices.Contains(names, s.Name)
 		switch {
@@ -95,15 +94,14 @@ func (d Driver) selectPlayable(folder string, names []string, onStaging bool) (p
 			if named {
 				return nil, clierr.Usage(msg.M("practice.impossible", "name", s.Name), msg.M("usage.hint.drills"))
 			}
-		case !onStaging && RequirePrograms(s) != nil:
+		case len(s.Missing) > 0:
 			if named {
 				return nil, RequirePrograms(s)
 			}
-			unavailable = append(unavailable, s)
+			d.PrintWrapped(d.AdvicePrinter().T("task.unavailable", "name", s.Name, "programs", s.Missing))
 		default:
 			playable = append(playable, s)
 		}
 	}
-	printUnavailable(d.Console, unavailable)
 	return playable, nil
 }

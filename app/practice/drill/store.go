@@ -98,12 +98,9 @@ func (s Store) Load() (o State, there bool, err error) {
 	return o, true, nil
 }
 
-// BackupDir returns where the backups go that a trainee saves. They are of the drill's data, and end with it.
-func (s Store) BackupDir() string { return filepath.Join(string(s.Dir), "drill-backups") }
-
-// Forget removes the record of the open drill, and its backups.
+// Forget removes the record of the open drill.
 func (s Store) Forget() error {
-	if err := errors.Join(os.RemoveAll(s.BackupDir()), os.RemoveAll(s.file())); err != nil {
+	if err := os.Remove(s.file()); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("removing the drill state: %w", err)
 	}
 	return nil
@@ -118,13 +115,13 @@ func (s Store) isDataKept(run string) bool {
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
-// KeepData cancels the timer on this computer.
+// KeepData closes a drill on machines without touching them.
 func (s Store) KeepData(m Machines) error {
 	// Without the run's directory, the timer has nothing to roll back either.
 	if err := engine.WriteFile(s.keptFile(m.Run), nil); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("cancelling the drill's timer: %w", err)
 	}
-	return nil
+	return s.Forget()
 }
 
 // IsPractice reports whether a run was practice: drills name their clusters so.

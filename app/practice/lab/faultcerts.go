@@ -63,8 +63,11 @@ func faultYearPassed(ctx context.Context, s *supervisor, nodes []*node) error {
 	if slices.ContainsFunc(nodes, func(n *node) bool { return n.hasFault(faultNameYearPassed) && n.plane().CheckAPI(ctx) != nil }) {
 		return fmt.Errorf("%w: the certificates have not been renewed yet", ErrBadNodes)
 	}
-	if err := s.installControlPlane(ctx); err != nil {
-		return err
+	if !s.hasPlane {
+		if err := s.installControlPlane(ctx); err != nil {
+			return err
+		}
+		s.hasPlane = true
 	}
 	if err := faultCertExpired(ctx, s, nodes); err != nil { // It needs the kubelets.
 		return err

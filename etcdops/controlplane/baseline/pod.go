@@ -1,7 +1,6 @@
 package baseline
 
 import (
-	"cmp"
 	"encoding/json"
 	"maps"
 	"path"
@@ -19,11 +18,7 @@ import (
 )
 
 // MirrorPod is a static pod as etcd has it.
-type MirrorPod struct {
-	pod core.Pod
-	// earlier is the one that it has replaced; nil if that is gone.
-	earlier *MirrorPod
-}
+type MirrorPod struct{ pod core.Pod }
 
 // takeoverTime is how long a new controller manager or scheduler waits for the lease of the old one.
 const takeoverTime = 15 * time.Second
@@ -31,14 +26,20 @@ const takeoverTime = 15 * time.Second
 // ChooseMirrorPod returns the last of some pods that has served. They are as etcd stores them, and each was ready. A controller
 // is ready without doing its job, so for one whose lease is idle, ledUntil says when that was last renewed.
 func ChooseMirrorPod(stored [][]byte, ledUntil time.Time) (MirrorPod, bool) {
-	var last *MirrorPod
-	for _, value := range stored {
-		m := MirrorPod{earlier: last}
+	for _, value := range slices.Backward(stored) {
+		var m MirrorPod
 		if etcddb.ReadObject(value, &m.pod) && len(m.pod.Spec.Containers) > 0 && (ledUntil.IsZero() || ledUntil.Sub(m.created()) > takeoverTime) {
-			last = &m
+			return m, true
 		}
 	}
-	return *cmp.Or(last, &MirrorPod{}), last != nil
+	return MirrorPod{}, false
+}
+
+// ParseKubeletConfig returns the text in the ConfigMap kubelet-config, as etcd stores it.
+func ParseKubeletConfig(stored []byte) string {
+	var m core.ConfigMap
+	etcddb.ReadObject(stored, &m)
+	return m.Data["kubelet"]
 }
 
 func (m MirrorPod) created() time.Time { return m.pod.CreationTimestamp.UTC() }

@@ -2,7 +2,6 @@ package planecheck
 
 import (
 	"fmt"
-	"net"
 	"slices"
 	"strings"
 
@@ -160,7 +159,9 @@ func (n *node) isMemberHost(host string) bool {
 	return n.cluster.anyNode(func(other *node) bool {
 		m, isMember := n.cluster.facts.MemberOf(other.host.Node)
 		names := append(etcdops.HostsOf(slices.Concat(m.ClientURLs, m.PeerURLs)), other.host.Host.Hostname)
-		isLocal := other == n && (host == "localhost" || net.ParseIP(host).IsLoopback())
-		return isMember && (isLocal || slices.Contains(names, host) || other.host.HasAddress(host))
+		if other == n {
+			names = append(names, "localhost", "127.0.0.1", "::1")
+		}
+		return isMember && (slices.Contains(names, host) || other.host.HasAddress(host))
 	})
 }

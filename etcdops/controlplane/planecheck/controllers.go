@@ -8,7 +8,6 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
-	"github.com/novatui/novatui/etcdops/risk"
 )
 
 func (n *node) etcdJustStarted() bool {
@@ -83,7 +82,7 @@ func (c *cluster) formatLeaseAge(l controlplane.Lease) string {
 
 // warnOfStaleLeases covers the controllers whose flags are unknown, as those of a distribution or a unit are. Their lease
 // also stays behind when leader election is turned off.
-func (c *cluster) warnOfStaleLeases() (warnings risk.List) {
+func (c *cluster) warnOfStaleLeases() (warnings []msg.Msg) {
 	if !c.etcdServes() || c.etcdRejectsWrites() || !c.anyNode((*node).serves) || c.anyNode((*node).etcdJustStarted) {
 		return nil
 	}
@@ -95,7 +94,7 @@ func (c *cluster) warnOfStaleLeases() (warnings risk.List) {
 		})
 		if !isChecked && !lease.Renewed.IsZero() && c.facts.LeaseAge(lease) >= controlplane.SlowLeaderlessAfter &&
 			slices.ContainsFunc(c.facts.ControlPlane.Leases, c.facts.LeaseRenewed) {
-			warnings = append(warnings, risk.New(risk.StaleLease, msg.M("threat.stale-lease", "name", name, "age", c.formatLeaseAge(lease))))
+			warnings = append(warnings, msg.M("threat.stale-lease", "name", name, "age", c.formatLeaseAge(lease)))
 		}
 	}
 	return warnings

@@ -10,7 +10,6 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
-	"github.com/novatui/novatui/etcdops/risk"
 	"github.com/novatui/novatui/internal/sideeffect"
 )
 
@@ -49,11 +48,11 @@ func (n kubeletCheck) hasKubeadmFlags() bool {
 }
 
 // warnOfRenaming covers the hosts that were renamed under a running kubelet.
-func (c *cluster) warnOfRenaming() (warnings risk.List) {
+func (c *cluster) warnOfRenaming() (warnings []msg.Msg) {
 	for _, n := range c.nodes {
 		isReported := slices.ContainsFunc(n.causes, func(f etcdops.Cause) bool { return f.ID == "node-name-changed" })
 		if certified, renamed := n.FindCertifiedName(); renamed && !isReported && !n.isPeersNode(certified) && n.runsStaticPods() {
-			warnings = append(warnings, risk.New(risk.NodeName, msg.M("threat.node-name", "node", n.Name, "name", n.KubeletFlags.Name, "certified", certified), n.Name))
+			warnings = append(warnings, msg.M("threat.node-name", "node", n.Name, "name", n.KubeletFlags.Name, "certified", certified))
 		}
 	}
 	return warnings

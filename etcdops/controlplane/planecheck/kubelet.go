@@ -14,10 +14,7 @@ import (
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 )
 
-const (
-	kubelet     = controlplane.Kubelet
-	manifestDir = "/etc/kubernetes/manifests"
-)
+const manifestDir = "/etc/kubernetes/manifests"
 
 // kubeletCheck evaluates the kubelet.
 type kubeletCheck struct{ *node }

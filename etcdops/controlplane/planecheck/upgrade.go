@@ -2,7 +2,6 @@ package planecheck
 
 import (
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops/risk"
 )
 
 // findRunningUpgrade returns a node on which kubeadm is upgrading the control plane; empty if there is none.
@@ -17,7 +16,7 @@ func (c *cluster) findRunningUpgrade() string {
 
 // warnOfUpgrades names each upgrade that has not ended, and for one that was interrupted the command that finishes it. The
 // first node applies a version to the cluster, and the others follow it.
-func (c *cluster) warnOfUpgrades() (warnings risk.List) {
+func (c *cluster) warnOfUpgrades() (warnings []msg.Msg) {
 	for _, n := range c.nodes {
 		u := n.Upgrade
 		command := "kubeadm upgrade apply " + u.To
@@ -26,9 +25,9 @@ func (c *cluster) warnOfUpgrades() (warnings risk.List) {
 		}
 		switch {
 		case u.IsRunning:
-			warnings = append(warnings, risk.New(risk.InProgress, msg.M("threat.upgrade-running", "node", n.Name), n.Name))
+			warnings = append(warnings, msg.M("threat.upgrade-running", "node", n.Name))
 		case u.To != "":
-			warnings = append(warnings, risk.New(risk.Upgrade, msg.M("threat.upgrade-interrupted", "node", n.Name, "from", u.From, "to", u.To, "command", command), n.Name))
+			warnings = append(warnings, msg.M("threat.upgrade-interrupted", "node", n.Name, "from", u.From, "to", u.To, "command", command))
 		}
 	}
 	return warnings
