@@ -4,7 +4,9 @@ import (
 	"net/netip"
 	"net/url"
 	"slices"
+	"strings"
 
+	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/etcdops/nodeops/etcdconf"
 )
 
@@ -54,4 +56,27 @@ func FirstHost(urls ...string) string {
 		return ""
 	}
 	return u.Hostname()
+}
+
+// IsSameMachine compares two names or addresses. A loopback address is that of every machine,
+// and a name without its domain stands for the whole one.
+func IsSameMachine(a, b string) bool {
+	x, errX := netip.ParseAddr(a)
+	y, errY := netip.ParseAddr(b)
+	if errX == nil || errY == nil {
+		return errX == nil && errY == nil && x.Unmap() == y.Unmap() && !x.IsLoopback() && !x.IsUnspecified()
+	}
+	a, b = strings.ToLower(strings.TrimSuffix(a, ".")), strings.ToLower(strings.TrimSuffix(b, "."))
+	if a == "" || b == "" || a == "localhost" {
+		return false
+	}
+	return a == b || strings.HasPrefix(a, b+".") || strings.HasPrefix(b, a+".")
+}
+
+// UsesExternalEtcd reports whether a node's API server is configured with no member on that node.
+func UsesExternalEtcd(n nodeops.NodeFacts) bool {
+	return len(n.APIEtcd) > 0 && !slices.ContainsFunc(HostsOf(n.APIEtcd), func(host string) bool {
+		address, err := netip.ParseAddr(host)
+		return host == "localhost" || err == nil && address.IsLoopback() || IsSameMachine(host, n.Address) || IsSameMachine(host, n.Host.Hostname) || n.HasAddress(host)
+	})
 }

@@ -287,3 +287,20 @@ func HostsInPlace(from, to etcdconf.EnvFacts) [][2]string {
 	}
 	return pairs
 }
+
+// ListPeersWithoutQuorum returns the nodes from which another can get its files while there is no quorum: those whose
+// member runs, if one more makes a majority.
+func (f Facts) ListPeersWithoutQuorum(q Quorum) []string {
+	var running, peers []string
+	for _, n := range f.Nodes {
+		if m, listed := f.MemberOf(n.Node); listed && !m.Learner && len(n.Running) > 0 {
+			running = append(running, n.Node)
+		}
+	}
+	for _, n := range f.ControlPlane.Nodes {
+		if !q.Holds && len(running)+1 >= q.Needed && slices.Contains(running, n.Name) && n.IssuingConfig != "" && n.HasCAKey {
+			peers = append(peers, n.Name)
+		}
+	}
+	return peers
+}

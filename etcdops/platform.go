@@ -46,6 +46,8 @@ func (f Facts) Platform() nodeops.Platform {
 	switch {
 	case count[best] > 0:
 		return best
+	case slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.HasKubeadmPKI && n.Data.HasMember && !UsesExternalEtcd(n) }):
+		return nodeops.PlatformKubeadm // Every node has lost etcd's manifest.
 	case count[nodeops.PlatformNone] > 0:
 		return nodeops.PlatformNone
 	}

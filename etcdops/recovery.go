@@ -75,6 +75,13 @@ type PotentialLoss struct {
 	DatabasesLost LossEstimate `json:"databases_lost"`
 	DisksLost     LossEstimate `json:"disks_lost"`
 	Warnings      []msg.Msg    `json:"warnings,omitempty"`
+	// BackedUp is when the newest snapshot was saved that would survive the loss of all disks, and Dir is where.
+	BackedUp time.Time `json:"backed_up,omitzero"`
+	Dir      string    `json:"dir,omitempty"`
+	// IsPartial means that Dir has only snapshots, and none of the nodes' files.
+	IsPartial bool `json:"is_partial,omitempty"`
+	// Rehearsal is the last one of the cluster's backups; zero if there was none.
+	Rehearsal Rehearsal `json:"rehearsal,omitzero"`
 	// Saved are the snapshots on the operator's machine that the estimates count. They were verified when they were saved.
 	Saved []etcddb.Copy `json:"-"`
 }
@@ -124,6 +131,9 @@ func (p PotentialLoss) ListRisksAt(revision int64, elapsed time.Duration, format
 		return nil
 	}
 	describe := func(e LossEstimate) msg.Msg {
+		if e.Seconds == nil && p.Rehearsal.HasFailed() {
+			return msg.M("archive.loss.disproved")
+		}
 		if e.Seconds == nil {
 			return msg.M("archive.loss.unknown")
 		}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/risk"
 	"github.com/novatui/novatui/internal/lists"
 )
 
@@ -84,9 +85,8 @@ type Verdict struct {
 	// NoWritesSince is since when nothing can be written, by the operator's
 	// clock; zero where it can, and where nothing shows since when it cannot.
 	NoWritesSince time.Time `json:"no_writes_since,omitzero"`
-	// Threats are what will hurt although it does not yet: a disk that is
-	// nearly full, a certificate that is about to expire.
-	Threats []msg.Msg `json:"threats,omitempty"`
+	// Risks are the worst first. Those of the backups are added when the verdict is advised on.
+	Risks risk.List `json:"risks,omitempty"`
 	// Uninspected says which database files were not read.
 	Uninspected Uninspected `json:"uninspected,omitzero"`
 	// Kubernetes is zero in what earlier versions have stored.

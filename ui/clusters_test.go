@@ -11,8 +11,10 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/app/readiness"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/risk"
 	"github.com/novatui/novatui/ui/screens"
 )
 
@@ -38,12 +40,29 @@ func someClusters() *fakeClusters {
 		for i := range nodes {
 			e.Nodes = append(e.Nodes, backend.NodeInfo{Name: fmt.Sprintf("master-%d", i+1)})
 		}
+		g.Cluster, g.At = name, epoch
 		f.entries, f.found = append(f.entries, e), append(f.found, g)
 	}
-	add("nova-lab", "lab", 3, backend.Glance{State: etcdops.ClusterHealthy, Said: msg.M("diagnosis.head.healthy", "n", 3, "healthy", 3, "needed", 2)})
-	add("nova-prod", "production", 5, backend.Glance{State: etcdops.ClusterQuorumLost, Said: msg.M("diagnosis.head.quorum-lost", "healthy", 2, "voters", 5, "needed", 3)})
-	add("nova-stage", "staging", 3, backend.Glance{Login: true})
-	add("old-prod", "production", 3, backend.Glance{State: etcdops.ClusterUnknown, Said: msg.M("diagnosis.head.no-host", "n", 3)})
+	const day = 24 * time.Hour
+	ready := readiness.Summary{
+		State: readiness.Working, Headline: msg.M("diagnosis.head.healthy", "n", 3, "healthy", 3, "needed", 2),
+		Quorum: etcdops.Quorum{Voters: 3, Healthy: 3, Needed: 2, Holds: true}, QuotaPercent: new(int64(12)), CertsExpire: epoch.Add(300 * day),
+		Loss: etcdops.PotentialLoss{
+			DisksLost: etcdops.LossEstimate{Seconds: new(int64(21))}, BackedUp: epoch.Add(-6 * time.Hour),
+			Rehearsal: etcdops.Rehearsal{At: epoch.Add(-2 * day), Took: 12000, Restores: true},
+		},
+	}
+	atRisk := ready
+	atRisk.QuotaPercent, atRisk.CertsExpire, atRisk.Risks = new(int64(90)), epoch.Add(5*day), risk.List{
+		risk.New(risk.Certificate, msg.M("threat.cert", "node", "master-2", "path", "/etc/etcd/peer.pem", "date", "2026-11-08"), "master-2").DueAt(epoch.Add(5 * day)),
+		risk.New(risk.Quota, msg.M("threat.quota", "node", "master-1", "percent", 90), "master-1"),
+	}
+	lost := msg.M("diagnosis.head.quorum-lost", "healthy", 2, "voters", 5, "needed", 3)
+	add("nova-lab", "lab", 3, backend.Glance{Summary: ready})
+	add("nova-prod", "production", 5, backend.Glance{Summary: readiness.Summary{State: readiness.Down, Headline: lost, Risks: risk.List{risk.New(risk.Fault, lost)}}})
+	add("nova-stage", "staging", 3, backend.Glance{Summary: readiness.NewUnchecked("", msg.M("clusters.login"), epoch), Login: true})
+	add("old-prod", "production", 3, backend.Glance{Summary: readiness.NewUnchecked("", msg.M("clusters.unreachable"), epoch)})
+	add("payments", "production", 3, backend.Glance{Summary: atRisk})
 	f.entries = append(f.entries, backend.Entry{File: "/home/ops/.config/novatui/clusters/wrong.yaml", Problem: "wrong.yaml:3: Unknown key \"nme\" in an entry of nodes. Did you mean \"name\"?"})
 	f.found = append(f.found, backend.Glance{})
 	return f
@@ -62,14 +81,14 @@ func TestGoldenClusterList(t *testing.T) {
 		for _, s := range sizes {
 			d := driveList(t, lang, someClusters(), "")
 			d.pass(7 * time.Second)
-			d.press("down")
+			d.press("down", "down", "down")
 			d.update(tea.WindowSizeMsg{Width: s.w, Height: s.h})
 			view := d.m.render()
 			checkFits(t, view, s.w, s.h)
 			b.WriteString(trimmed(view) + "\n")
 		}
 		d := driveList(t, lang, someClusters(), "")
-		d.press("down", "down")
+		d.press("down")
 		b.WriteString(trimmed(d.m.render()) + "\n")
 		d = driveList(t, lang, someClusters(), "screens.glance")
 		b.WriteString(trimmed(d.m.render()) + "\n")
@@ -82,16 +101,16 @@ func TestGoldenClusterList(t *testing.T) {
 func TestChooseCluster(t *testing.T) {
 	f := someClusters()
 	d := driveList(t, "en", f, "")
-	if len(f.looks) != 4 {
+	if len(f.looks) != 5 {
 		t.Errorf("looked at %v", f.looks)
 	}
 	d.pass(59 * time.Second)
 	d.shows("59s ago")
-	if len(f.looks) != 4 {
+	if len(f.looks) != 5 {
 		t.Errorf("looked again too early: %v", f.looks)
 	}
 	d.pass(3 * time.Second)
-	if len(f.looks) != 8 {
+	if len(f.looks) != 10 {
 		t.Errorf("not looked at again: %v", f.looks)
 	}
 	d.press("up", "enter")
@@ -128,7 +147,7 @@ func TestBackToTheList(t *testing.T) {
 	}
 }
 
-// TestListBegins: with the first cluster that can be opened, and afterwards with
+// TestListBegins: with a cluster that can be opened, and afterwards with
 // the one that was.
 func TestListBegins(t *testing.T) {
 	f := someClusters()

@@ -30,7 +30,7 @@ func TestBandShowsLostQuorumBeforeTheDiagnosis(t *testing.T) {
 	d.m.View()
 	d.f.scenario, d.f.hold = "quorum-lost", "screens.FactsCollected"
 	d.pass(time.Second)
-	d.requireBand("QUORUM LOST 2/3 not responding writes failing")
+	d.requireBand("QUORUM LOST 2 not responding writes failing")
 	if d.m.View().Content != d.m.render() {
 		t.Error("the terminal still has the frame from before the poll")
 	}

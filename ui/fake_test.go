@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows"
@@ -41,6 +42,8 @@ type fake struct {
 	vault      etcdops.StarVaultVerdict
 	drill      bool
 	blind      bool // the drill is not guided
+	script     drills.Script
+	plane      controlplane.Facts
 	attempt    drills.Attempt
 	changed    bool  // the cluster file was
 	unusable   error // as it is now
@@ -177,6 +180,7 @@ func (f *fake) Collect(context.Context) (etcdops.Facts, etcdops.Verdict, []workf
 		return etcdops.Facts{}, etcdops.Verdict{}, nil, f.collectErr
 	}
 	facts := f.facts()
+	facts.ControlPlane = f.plane
 	v := f.verdict(facts)
 	v.StarVault = f.vault
 	if f.causes != nil {
@@ -258,8 +262,8 @@ func (f *fake) Drill() backend.Drill {
 		"en": {Title: "A node is back, its etcd is not", Goal: "The database of one member is corrupt. Repair the cluster and verify it.", Story: "03:07  pager  etcdMembersDown: 1 of 3\n03:09  maria  Should I copy the data over?\n", Debrief: "A disk that loses power may keep half of a page."},
 		"ru": {Title: "Узел вернулся, а etcd нет", Goal: "У одного участника повреждена база. Восстановите кластер и проверьте его.", Story: "03:07  pager  etcdMembersDown: 1 of 3\n03:09  мария  Скопировать данные?\n", Debrief: "Диск, потерявший питание, может сохранить половину страницы."},
 	}
-	return backend.Drill{Guided: !f.blind, Attempt: drills.Attempt{Drill: "corrupt-db", At: epoch}, Scenario: drills.Scenario{
-		Name: "corrupt-db", Causes: []string{"db-corrupt"}, Repairs: []string{"rejoin"}, Text: text, Incident: "https://example.com/incident",
+	return backend.Drill{Guided: !f.blind, Attempt: drills.Attempt{Drill: "corrupt-db", At: epoch, Runs: f.attempt.Runs}, Scenario: drills.Scenario{
+		Name: "corrupt-db", Causes: []string{"db-corrupt"}, Repairs: []string{"rejoin"}, Text: text, Script: f.script, Incident: "https://example.com/incident",
 	}}
 }
 
@@ -271,6 +275,8 @@ func (f *fake) Grade(_ context.Context, a drills.Attempt) (drills.Grade, error) 
 }
 
 func (*fake) ReplaceHostKeys(context.Context) error { return nil }
+
+func (*fake) BackUp(context.Context) error { return nil }
 
 func (*fake) PrepareTaskShell(context.Context, string) (backend.Shell, error) {
 	return nil, errors.ErrUnsupported

@@ -75,6 +75,8 @@ var views = []struct {
 	{"drill-story", "one-down", blind, func(*driver) {}},
 	{"drill-diagnose", "one-down", blind, func(d *driver) { d.press("enter").toDiagnose() }},
 	{"drill-commit", "one-down", blind, func(d *driver) { d.toCommit() }},
+	{"drill-plane", "healthy", brokenPlane, func(d *driver) { d.press("enter").toDiagnose() }},
+	{"drill-changed", "healthy", brokenPlane, func(d *driver) { d.toCommit() }},
 	{"drill-compare", "one-down", blind, func(d *driver) { d.toCommit().press("enter", "down", "enter") }},
 	{"drill-grade", "one-down", blind, func(d *driver) { d.toGrade() }},
 	{"running-drill", "one-down", drill, func(d *driver) { d.toExecute().pass(3200 * time.Millisecond) }},

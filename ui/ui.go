@@ -73,7 +73,7 @@ func Run(ctx context.Context, b backend.Services, o Options) error {
 
 // Choose shows the list of clusters, and answers with the chosen one; it is negative when the
 // operator leaves. The cursor begins at the cluster that was chosen before, or, where at is
-// negative, at the first one whose file can be used.
+// negative, at the worst one.
 func Choose(ctx context.Context, c backend.Clusters, at int, o Options) (int, error) {
 	m, err := show(ctx, o, func(l look, w world) *model { return newList(c, at, l, w) })
 	if err != nil {

@@ -50,7 +50,7 @@ func Advise(f etcdops.Facts, v etcdops.Verdict, attempts []Attempt) (etcdops.Ver
 		k := v.Kubernetes
 		if k.State == etcdops.KubernetesDown || k.State == etcdops.KubernetesDegraded {
 			v.Recommended.Why = msg.M("advice.rec.not-etcd")
-		} else if len(v.Threats)+len(v.Causes)+len(v.PotentialLoss.Warnings) > 0 {
+		} else if len(v.Risks.ListWarnings())+len(v.Causes) > 0 {
 			v.Recommended.Why = msg.M(r.Why.ID, "warned", true)
 			maps.Copy(v.Recommended.Why.Args, r.Why.Args)
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/risk"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
 )
@@ -104,8 +105,8 @@ func TestRestartedAPIServersAreNotLeftToRestart(t *testing.T) {
 func TestWarningLeavesSomethingToDo(t *testing.T) {
 	f, v := factsOf(3)
 	v.Recommended = etcdops.Recommendation{Procedure: nodeops.ProcedureNone, Why: msg.M("diagnosis.rec.healthy-spare", "node", "oak")}
-	for want, threats := range map[string][]msg.Msg{"Nothing to do": nil, "check the warnings. oak": {msg.Raw("disk")}} {
-		v.Threats = threats
+	for want, risks := range map[string]risk.List{"Nothing to do": nil, "check the warnings. oak": {risk.New(risk.Disk, msg.Raw("disk"))}} {
+		v.Risks = risks
 		if got, _ := Advise(f, v, nil); !strings.Contains(msg.New("en").S(got.Recommended.Why), want) {
 			t.Errorf("got %v, want %q", got.Recommended.Why, want)
 		}

@@ -31,7 +31,7 @@ func checkAgain(pl *draft.Planner, s engine.State) engine.Again {
 	changed, healthy := later.findObsolete(f, v, j), healthyNow(pl.In, f, v)
 	if changed.Zero() {
 		rules := append(later.stillRight(j), later.authRules(f)...)
-		if fix := v.Recommended; needsQuorum(pl.In.Request.Procedure) && !v.Quorum.Holds && planning.Replaces(fix.Procedure) {
+		if fix := v.Recommended; needsQuorum(pl.In.Request.Procedure, pl.In.Stored.Verdict) && !v.Quorum.Holds && planning.Replaces(fix.Procedure) {
 			rules = []guard.Rule{{ID: "run-fits", Evaluate: func(etcdops.Facts, etcdops.Verdict) guard.Result {
 				return guard.Block(DescribeDeadEnd(engine.RunInfo{ID: s.Run, Standing: engine.Superseded, Why: msg.M("runs.why.no-quorum")}, v))
 			}}}

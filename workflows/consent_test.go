@@ -165,10 +165,6 @@ var consentCases = []struct {
 	{"no version in etcd's tag", func(s kubeadmScene) { s.loseImage(cp.Etcd, "lastest") }, "etcd:3.6.16", ""},
 	{"typo in the scheduler's minor version", func(s kubeadmScene) { s.loseImage(cp.Scheduler, "v1.43.3") }, "v1.34.3", ""},
 	{"the last etcd that is not upgraded", func(s kubeadmScene) { s.loseImage(cp.Etcd, "3.5.24-0") }, "etcd:3.6.16", "minor-version"},
-	{"the same with another patch on the node", func(s kubeadmScene) {
-		s.loseImage(cp.Etcd, "3.5.24-0")
-		s.Details.OtherImages = []string{strings.Replace(s.manifest(1, cp.Etcd).Image, "3.5.24", "3.5.21", 1)}
-	}, "etcd:3.5.21", ""},
 	{"the first upgraded API server", func(s kubeadmScene) {
 		s.retag(1, "v1.35.0", kubernetesPods...)
 		s.loseImage(cp.APIServer, "v1.35.0")

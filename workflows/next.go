@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/risk"
 	"github.com/novatui/novatui/workflows/draft"
 )
 
@@ -63,11 +64,9 @@ func ChooseNext(v etcdops.Verdict, assessed []Assessed) Next {
 // DescribeWorking returns the last words of a repair, for a verdict whose Next works.
 func DescribeWorking(v etcdops.Verdict, isRepaired bool) msg.Msg {
 	works := v.Kubernetes.State == etcdops.KubernetesWorking
-	said := msg.M("fix.loop.works", "repaired", isRepaired, "kubernetes", works, "unverified", isRepaired && works && v.Kubernetes.Deploys != etcdops.ClaimWorking)
+	said := msg.M("fix.loop.works", "repaired", isRepaired, "kubernetes", works, "unverified", works && v.Kubernetes.Deploys != etcdops.ClaimWorking)
 	// kubectl on a node is how the operator will check the result.
-	broken := slices.DeleteFunc(slices.Clone(v.Threats), func(m msg.Msg) bool {
-		return !slices.Contains([]string{"threat.stale-kubeconfig", "threat.stale-lease", "threat.upgrade-interrupted"}, m.ID)
-	})
+	broken := v.Risks.Select(risk.Kubeconfig, risk.StaleLease, risk.Upgrade).ListWarnings()
 	return draft.JoinSentences(append([]msg.Msg{said}, broken...)...)
 }
 

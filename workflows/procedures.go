@@ -13,6 +13,7 @@ import (
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/fixcause"
 	"github.com/novatui/novatui/workflows/guard"
+	"github.com/novatui/novatui/workflows/kubejoin"
 	"github.com/novatui/novatui/workflows/loss"
 	"github.com/novatui/novatui/workflows/maintain"
 	"github.com/novatui/novatui/workflows/member"
@@ -349,6 +350,9 @@ func rejoinRight(in *planning.Input, nodes []string, j journalled) []guard.Rule 
 }
 
 func joinRight(in *planning.Input, nodes []string, _ journalled) []guard.Rule {
+	if source, _ := kubejoin.Choose(in.Stored.Facts, in.Stored.Verdict, nodes[0]); in.JoinsKubeadmNode() && source.KeepsMember() {
+		return []guard.Rule{guard.RequireUnhealthy(nodes[0]), guard.RequireSameHistory(nodes), guard.RequireConsistent(nodes)}
+	}
 	helper, _ := in.ChooseJoinHelper(nodes[0])
 	return []guard.Rule{
 		guard.RequireQuorumAfterRemoval(nodes[0]), guard.RequireUnhealthy(nodes[0]), guard.RequireNoPendingMember(nodes[0]),

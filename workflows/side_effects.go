@@ -62,10 +62,12 @@ func declareReturn(in *planning.Input, n nodeops.NodeFacts) []sideeffect.Effect 
 }
 
 // declareKeys is for join on kubeadm. A member's node has had the keys before, unless it has become a worker since.
+// Without quorum nobody can ask Kubernetes whether the node was retired.
 func declareKeys(in *planning.Input, n nodeops.NodeFacts) []sideeffect.Effect {
 	plane, _ := in.Stored.Facts.ControlPlane.Node(n.Node)
 	_, isListed := in.Stored.Facts.MemberOf(n.Node)
-	return declareIf(in.JoinsKubeadmNode() && !plane.HasCAKey && (!isListed || plane.IsWorker()), sideeffect.New(sideeffect.CAKey, n.Node, "ca-key"))
+	mayBeRetired := !isListed || plane.IsWorker() || !in.Stored.Verdict.Quorum.Holds
+	return declareIf(in.JoinsKubeadmNode() && !plane.HasCAKey && mayBeRetired, sideeffect.New(sideeffect.CAKey, n.Node, "ca-key"))
 }
 
 // declarePattern is for join on kubeadm, which copies one peer's manifests. Another peer may have flags that those lack.

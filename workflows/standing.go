@@ -152,16 +152,17 @@ func (c runCase) judgeHarmless() (standing engine.Standing, decided bool) {
 
 // findLostQuorum says that the run works through a quorum, and that there is none.
 func (c runCase) findLostQuorum() msg.Msg {
-	if c.verdict.Quorum.Holds || !needsQuorum(nodeops.Procedure(c.run.Procedure)) || len(c.facts.Nodes) == 0 {
+	if c.verdict.Quorum.Holds || !needsQuorum(nodeops.Procedure(c.run.Procedure), c.plan.Before.Verdict) || len(c.facts.Nodes) == 0 {
 		return msg.Msg{}
 	}
 	return msg.M("runs.why.no-quorum")
 }
 
-// needsQuorum reports whether a procedure makes its changes through etcd's or Kubernetes' API.
-func needsQuorum(p nodeops.Procedure) bool {
-	return slices.Contains([]nodeops.Procedure{
-		nodeops.ProcedureRejoin, nodeops.ProcedureJoin, nodeops.ProcedureRemove, nodeops.ProcedureEncrypt, nodeops.ProcedureDecrypt,
+// needsQuorum reports whether a procedure makes its changes through etcd's or Kubernetes' API. A join that was
+// planned without quorum starts a member with its own data, and so brings it back.
+func needsQuorum(p nodeops.Procedure, planned etcdops.Verdict) bool {
+	return p == nodeops.ProcedureJoin && planned.Quorum.Holds || slices.Contains([]nodeops.Procedure{
+		nodeops.ProcedureRejoin, nodeops.ProcedureRemove, nodeops.ProcedureEncrypt, nodeops.ProcedureDecrypt,
 	}, p)
 }
 

@@ -3,8 +3,7 @@ package backend
 import (
 	"context"
 
-	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/app/readiness"
 )
 
 // Clusters is what the list of clusters needs from the program, where there are several
@@ -27,8 +26,7 @@ type Entry struct {
 
 // Glance is how a cluster was found.
 type Glance struct {
-	State etcdops.ClusterState
-	Said  msg.Msg // as the diagnosis words it
+	readiness.Summary
 	// Login: nothing is known, because a login would have asked the operator something.
 	Login bool
 }

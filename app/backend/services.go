@@ -90,6 +90,8 @@ type Trainer interface {
 	Keep(ctx context.Context, a drills.Attempt) error
 	// Grade judges what he has done, and adds it to his history.
 	Grade(ctx context.Context, a drills.Attempt) (drills.Grade, error)
+	// BackUp saves the backup that ends a drill in which the data was replaced.
+	BackUp(ctx context.Context) error
 	// PrepareTaskShell prepares the shell in which he solves a drills.Task.
 	PrepareTaskShell(ctx context.Context, lang string) (Shell, error)
 	// ObserveTask checks the lab, and returns the attempt with what was found and that in words.

@@ -56,7 +56,8 @@ type Unit struct {
 // maxSaveTime limits one run of the service: while it hangs, the timer starts no other.
 const maxSaveTime = 2 * time.Hour
 
-// Units returns the service, that of the WAL archive if there is one, and the timer, last, as files of dir. flags lead
+// Units returns the services that save, archive the WAL and rehearse, and their timers, as files of dir. That of the backup is
+// last. flags lead
 // program to the cluster; root says that they are units of the system, and not of a user.
 func (t Timer) Units(program string, flags []string, cluster, dir string, root bool) ([]Unit, error) {
 	words := append(slices.Clone(flags), "snapshot", "save", "--keep", strconv.Itoa(t.KeepDays))
@@ -77,10 +78,7 @@ func (t Timer) Units(program string, flags []string, cluster, dir string, root b
 			return nil, clierr.Usage(msg.M("timer.odd", "given", w), msg.M("timer.hint.odd"))
 		}
 	}
-	start := "ExecStart=" + strings.ReplaceAll(quoteUnitWord(program), "$$", "$") // systemd puts no variables into the program's own path
-	for _, w := range words {
-		start += " " + quoteUnitWord(w)
-	}
+	start := formatStart(program, words...)
 	cluster = session.FileName(cluster)
 	var network, mounted string
 	user, target := "UMask=0077\n", "default.target"
@@ -100,7 +98,7 @@ func (t Timer) Units(program string, flags []string, cluster, dir string, root b
 	}
 	about, into := "[Unit]\nDescription=Snapshot of etcd, cluster "+cluster+"\n", " "+quoteUnitWord(t.Dir)+"\n"
 	oneshot, limit := "\n[Service]\nType=oneshot\n"+user, fmt.Sprintf("TimeoutStartSec=%dh\n", min(t.Every, maxSaveTime)/time.Hour)
-	name := filepath.Join(dir, "novatui-snapshot-"+cluster)
+	name := filepath.Join(dir, savePrefix+cluster)
 	units := []Unit{{
 		Path: name + ".service", Text: about + network + mounts + oneshot + limit + state + mounted + start + into,
 		outdated: about + network + oneshot + start + into,
@@ -115,12 +113,33 @@ func (t Timer) Units(program string, flags []string, cluster, dir string, root b
 			Path: filepath.Join(dir, followPrefix+cluster+".service"), Text: head + t.Mount.formatOrdering() + rest, outdated: head + mounts + rest,
 		})
 	}
-	timer := about + "\n[Timer]\nOnCalendar=" + FormatCalendar(t.Every) + "\nPersistent=true\n\n[Install]\nWantedBy=timers.target\n"
-	return append(units, Unit{Path: name + ".timer", Text: timer}), nil
+	rehearsal, rehearses := filepath.Join(dir, rehearsePrefix+cluster), "[Unit]\nDescription=Rehearsal of a restore of etcd, cluster "+cluster+"\n"
+	rehearse := "TimeoutStartSec=2h\nNice=10\n" + state + mounted + formatStart(program, append(slices.Clone(flags), "rehearse")...) + into
+	return append(units,
+		Unit{Path: rehearsal + ".service", Text: rehearses + network + mounts + oneshot + rehearse},
+		// Each rehearsal runs three members, so those of a machine's clusters are spread over the day.
+		Unit{Path: rehearsal + ".timer", Text: rehearses + formatTimer("Sun *-*-* 06:00:00\nRandomizedDelaySec=12h")},
+		Unit{Path: name + ".timer", Text: about + formatTimer(FormatCalendar(t.Every))}), nil
 }
 
-// followPrefix begins the name of the service that archives the WAL.
-const followPrefix = "novatui-wal-"
+func formatStart(program string, words ...string) string {
+	start := "ExecStart=" + strings.ReplaceAll(quoteUnitWord(program), "$$", "$") // systemd puts no variables into the program's own path
+	for _, w := range words {
+		start += " " + quoteUnitWord(w)
+	}
+	return start
+}
+
+func formatTimer(calendar string) string {
+	return "\n[Timer]\nOnCalendar=" + calendar + "\nPersistent=true\n\n[Install]\nWantedBy=timers.target\n"
+}
+
+// The beginnings of the units' names.
+const (
+	savePrefix     = "novatui-snapshot-"
+	followPrefix   = "novatui-wal-"
+	rehearsePrefix = "novatui-rehearse-"
+)
 
 // quoteUnitWord quotes a word of a command for systemd.
 func quoteUnitWord(s string) string {
@@ -187,31 +206,6 @@ func WriteUnits(units []Unit) error {
 		}
 	}
 	return nil
-}
-
-// PrintEnableSteps says how the result of Units begins to work, and how one sees that it does.
-func (c Client) PrintEnableSteps(units []Unit, root bool) {
-	name, systemctl, journalctl := filepath.Base(units[len(units)-1].Path), "systemctl", "journalctl -u"
-	if !root {
-		systemctl, journalctl = "systemctl --user", "journalctl --user -u"
-	}
-	service := strings.TrimSuffix(name, ".timer") + ".service"
-	follow := slices.IndexFunc(units, func(u Unit) bool { return strings.HasPrefix(filepath.Base(u.Path), followPrefix) })
-	if follow >= 0 {
-		name += " " + filepath.Base(units[follow].Path)
-	}
-	c.Console.PrintWrapped(c.Console.T("timer.enable"))
-	c.Console.Printf("  %s daemon-reload\n  %s enable --now %s", systemctl, systemctl, name)
-	if !root {
-		c.Console.PrintWrapped(c.Console.T("timer.linger"))
-		c.Console.Printf("  loginctl enable-linger")
-	}
-	c.Console.PrintWrapped(c.Console.T("timer.try"))
-	c.Console.Printf("  %s start %s\n  %s %s -n 20", systemctl, service, journalctl, service)
-	if follow >= 0 {
-		c.Console.PrintWrapped(c.Console.T("archive.timer.remove"))
-		c.Console.Printf("  %s disable --now %s\n  rm %s", systemctl, filepath.Base(units[follow].Path), remote.Quote(units[follow].Path))
-	}
 }
 
 // Mount is the file system that a timer saves to.

@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -26,7 +27,7 @@ func TestTimerUnits(t *testing.T) {
 	f := Timer{SaveOptions: SaveOptions{KeepDays: 7}, Every: 24 * time.Hour, Dir: `/b/50% "$x" \`}
 	flags := []string{"--batch", "--cluster", "/etc/novatui/prod.yaml"}
 	units, err := f.Units(os.Args[0], flags, "prod", dir, true)
-	if err != nil || len(units) != 2 {
+	if err != nil || len(units) != 4 {
 		t.Fatal(units, err)
 	}
 	if want := ` --batch --cluster /etc/novatui/prod.yaml snapshot save --keep 7 "/b/50%% \"$$x\" \\"` + "\n"; !strings.HasSuffix(units[0].Text, want) {
@@ -38,7 +39,7 @@ func TestTimerUnits(t *testing.T) {
 	}
 
 	left, err := FindPending(units)
-	if err != nil || len(left) != 2 {
+	if err != nil || len(left) != 4 {
 		t.Fatal(left, err)
 	}
 	if err := WriteUnits(left); err != nil {
@@ -136,7 +137,7 @@ func TestFollowAddsAServiceAndChangesNoOtherUnit(t *testing.T) {
 	plain, _ := timer.Units("/bin/true", []string{"--batch"}, "prod", t.TempDir(), true)
 	timer.Follow = true
 	units, err := timer.Units("/bin/true", []string{"--batch"}, "prod", filepath.Dir(plain[0].Path), true)
-	if err != nil || len(units) != 3 || units[0] != plain[0] || units[2] != plain[1] {
+	if err != nil || !slices.Equal(slices.Delete(slices.Clone(units), 1, 2), plain) {
 		t.Fatal(units, err)
 	}
 	for _, want := range []string{
@@ -151,12 +152,12 @@ func TestFollowAddsAServiceAndChangesNoOtherUnit(t *testing.T) {
 func TestTimerServicesGainTheStateDirectory(t *testing.T) {
 	timer, dir := Timer{Every: time.Hour, Dir: "/b", Follow: true}, t.TempDir()
 	units, _ := timer.Units("/bin/true", nil, "prod", dir, false)
-	if err := WriteUnits(units); err != nil {
+	if err := WriteUnits(units[:2]); err != nil {
 		t.Fatal(err)
 	}
 	timer.StateHome = "/my state"
 	units, _ = timer.Units("/bin/true", nil, "prod", dir, false)
-	if left, err := FindPending(units); err != nil || len(left) != 2 {
+	if left, err := FindPending(units); err != nil || len(left) != len(units) {
 		t.Error(left, err)
 	}
 }

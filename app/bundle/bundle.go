@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
@@ -13,6 +14,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/diagnosis"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/risk"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -47,9 +49,16 @@ type Local struct {
 	Instead etcdops.Recommendation `json:"instead,omitzero"`
 }
 
+func (l Local) listRisks(now time.Time) (risks risk.List) {
+	for _, warning := range l.JobWarnings {
+		risks = append(risks, risk.New(risk.BackupJob, warning))
+	}
+	return append(risks, l.PotentialLoss.Assess(now)...)
+}
+
 // Advise completes a verdict, and assesses the procedures.
 func (l Local) Advise(f etcdops.Facts, v etcdops.Verdict) (etcdops.Verdict, []workflows.Assessed) {
-	v.PotentialLoss, v.Threats = l.PotentialLoss, slices.Concat(l.JobWarnings, v.Threats)
+	v.PotentialLoss, v.Risks = l.PotentialLoss, risk.Merge(v.Risks, l.listRisks(f.CollectedAt))
 	v.PotentialLoss.Saved = l.Snapshots
 	v, assessed := workflows.Advise(f, v, nil)
 	if l.Failed != "" && v.Recommended.Procedure == l.Failed {

@@ -61,7 +61,8 @@ type Diagnosis struct {
 	Uninspected *uninspectedJSON `json:"uninspected,omitempty"`
 	// PotentialLoss is present while there is a quorum.
 	PotentialLoss *potentialLossJSON `json:"potential_loss,omitempty"`
-	// Threats are what will hurt although it does not yet.
+	// Risks are what will hurt although it does not yet, and Threats the texts of those that stand beside a diagnosis.
+	Risks       []Risk           `json:"risks"`
 	Threats     []string         `json:"threats"`
 	Members     []memberJSON     `json:"members"`
 	Nodes       []nodeJSON       `json:"nodes"`
@@ -110,7 +111,8 @@ func NewDiagnosis(f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Asses
 		OtherEtcd:  f.OtherEtcd(), Operators: f.Kubernetes.Operators,
 		State: string(v.State), Headline: pr.S(v.Headline), Impact: pr.S(workflows.Impact(f, v)), Quorum: v.Quorum,
 		Kubernetes: v.Kubernetes, Auth: f.Auth, Usage: f.Usage, StarVault: encodeStarVault(f.StarVault, v.StarVault, pr),
-		NoWritesSince: v.NoWritesSince, Threats: translateAll(pr, v.Threats), Uninspected: encodeUninspected(f, v.Uninspected, pr),
+		Risks: EncodeRisks(v.Risks, engine.Origin{}, pr), Threats: translateAll(pr, v.Risks.ListWarnings()),
+		NoWritesSince: v.NoWritesSince, Uninspected: encodeUninspected(f, v.Uninspected, pr),
 		Members: encodeMembers(f, v, pr), Nodes: encodeNodes(f), Causes: encodeNodeCauses(v.Causes, pr), causes: v.Causes,
 		Recommended: recommendedJSON{
 			Procedure: string(v.Recommended.Procedure), Nodes: v.Recommended.Nodes,

@@ -5,7 +5,9 @@ import (
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/risk"
 	"github.com/novatui/novatui/internal/dataloss"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/internal/text"
 )
 
@@ -13,16 +15,24 @@ type potentialLossJSON struct {
 	DatabasesLost etcdops.LossEstimate `json:"databases_lost"`
 	DisksLost     etcdops.LossEstimate `json:"disks_lost"`
 	Warnings      []string             `json:"warnings"`
+	Rehearsal     etcdops.Rehearsal    `json:"rehearsal,omitzero"`
 
 	risks []string
 }
 
 func encodePotentialLoss(loss etcdops.PotentialLoss, pr *msg.Printer) *potentialLossJSON {
-	risks := loss.ListRisks(0, text.New(pr.Lang()).AgeAtMost)
+	formatAge := text.New(pr.Lang()).AgeAtMost
+	risks := loss.ListRisks(0, formatAge)
 	if len(risks) == 0 {
 		return nil
 	}
-	return &potentialLossJSON{DatabasesLost: loss.DatabasesLost, DisksLost: loss.DisksLost, Warnings: translateAll(pr, loss.Warnings), risks: translateAll(pr, risks)}
+	if r := loss.Rehearsal; r.HasPassed() {
+		risks = append(risks, msg.M("readiness.last-rehearsal", "took", formatAge(r.Duration()), "time", msg.Stamp(r.At)))
+	}
+	return &potentialLossJSON{
+		DatabasesLost: loss.DatabasesLost, DisksLost: loss.DisksLost, Warnings: translateAll(pr, loss.Warnings), Rehearsal: loss.Rehearsal,
+		risks: translateAll(pr, risks),
+	}
 }
 
 // writePotentialLoss leaves out a broken cluster, which has more urgent things to read.
@@ -31,8 +41,8 @@ func writePotentialLoss(b *strings.Builder, d Diagnosis) {
 		return
 	}
 	b.WriteString("\n" + Wrap(strings.Join(d.PotentialLoss.risks, "\n"), "", Width) + "\n")
-	for _, warning := range d.PotentialLoss.Warnings {
-		b.WriteString(WrapItem(warning, "  ! ", Width) + "\n")
+	if advice, found := lists.Find(d.Risks, func(r Risk) bool { return r.ID == risk.NoBackup }); found {
+		b.WriteString(WrapItem(advice.Text, "  ! ", Width) + "\n")
 	}
 }
 

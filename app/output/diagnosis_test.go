@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/risk"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
 )
@@ -92,7 +93,7 @@ func TestDiagnosisTellsUsersAndSnapshots(t *testing.T) {
 	}
 	v := etcdops.Verdict{
 		State: etcdops.ClusterQuorumLost, Quorum: etcdops.Quorum{Needed: 2}, NoWritesSince: since,
-		Threats:     []msg.Msg{msg.M("threat.disk", "node", "m1", "percent", 97, "path", "/var/lib/etcd")},
+		Risks:       risk.List{risk.New(risk.Disk, msg.M("threat.disk", "node", "m1", "percent", 97, "path", "/var/lib/etcd"))},
 		Recommended: etcdops.Recommendation{Procedure: nodeops.ProcedureRestart},
 	}
 	for lang, words := range map[string][]string{

@@ -1,10 +1,14 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane/baseline"
 	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
@@ -54,6 +58,18 @@ func (s *Session) RecordBaseline(ctx context.Context, f etcdops.Facts, v etcdops
 	s.prober.recordBaseline(ctx, f, v)
 }
 
+// RecordAll is RecordBaseline if the entire control plane has worked for long enough to be recorded, and reports whether it has.
+func (s *Session) RecordAll(ctx context.Context, f etcdops.Facts, v etcdops.Verdict) bool {
+	isYoung := func(c controlplane.Component) bool { return c.Younger(baseline.SettleTime + time.Second) }
+	if v.Kubernetes.State != etcdops.KubernetesWorking || slices.ContainsFunc(f.ControlPlane.Nodes, func(n controlplane.Node) bool {
+		return slices.ContainsFunc(n.Components, isYoung)
+	}) {
+		return false
+	}
+	s.RecordBaseline(ctx, f, v)
+	return true
+}
+
 func (p *prober) recordBaseline(ctx context.Context, f etcdops.Facts, v etcdops.Verdict) {
 	if !hasBaseline(f) || v.Kubernetes.Data == etcdops.DataEmpty || v.State != etcdops.ClusterHealthy {
 		return
@@ -65,4 +81,14 @@ func (p *prober) recordBaseline(ctx context.Context, f etcdops.Facts, v etcdops.
 		}
 	}
 	_ = p.collector.Baselines().Record(ctx, f, serving)
+}
+
+// Inspect is Diagnose for a person who asks how the cluster is. On one that works, it also finds the edits that the next
+// restart will meet. A node that cannot be read has none.
+func (s *Session) Inspect(ctx context.Context) (etcdops.Facts, etcdops.Verdict, error) {
+	f, v, err := s.Diagnose(ctx)
+	if err == nil && v.State == etcdops.ClusterHealthy && !v.Kubernetes.IsBroken() {
+		f, v, _ = s.AddChanges(ctx, f, v)
+	}
+	return f, v, cmp.Or(err, ctx.Err())
 }

@@ -67,7 +67,7 @@ func (d *Desk) Monitor() backend.Monitor { return d.collector }
 func (d *Desk) Collect(ctx context.Context) (etcdops.Facts, etcdops.Verdict, []workflows.Assessed, error) {
 	d.choosing.RLock()
 	defer d.choosing.RUnlock()
-	f, v, err := d.Diagnose(ctx)
+	f, v, err := d.Inspect(ctx)
 	if err != nil {
 		return f, v, nil, err
 	}

@@ -225,7 +225,8 @@ func (b *localBackups) estimateLoss(f etcdops.Facts, v etcdops.Verdict) etcdops.
 	}
 	return walarchive.EstimateLoss(f, walarchive.Machine{
 		Name: FileName(b.cluster.Name), Saved: f.FilterSaved(b.list().Saved),
-		IsNode: slices.ContainsFunc(b.cluster.Nodes, func(n remote.Node) bool { return n.Local }),
+		IsNode:        slices.ContainsFunc(b.cluster.Nodes, func(n remote.Node) bool { return n.Local }),
+		FindRehearsal: b.options.Dirs.findRehearsal,
 	})
 }
 

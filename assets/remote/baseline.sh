@@ -73,7 +73,7 @@ for entry in $paths; do
 	if [ -f "$f" ] && [ -r "$f" ]; then
 		set -- "$@" "$f"
 		case $entry in binary*) ;; *) hashed=$hashed$newline$f ;; esac
-	elif ! exists "$f" && [ -x "$(present "$f")" ]; then printf '|%s\n' "$f"; fi
+	elif ! exists "$f" && [ -x "$(present "$f")" ]; then printf '|%s %s\n' "$(stat -L -c %Z -- "$(present "$f")")" "$f"; fi
 	case $entry in config*) configs=$configs$newline$f ;; esac
 done
 echo '@stat'
@@ -83,14 +83,14 @@ for f in $index; do
 	hashed=$hashed$newline$record/files/${f%% *}
 done
 # shellcheck disable=SC2086 # It is split at newlines only.
-sums=$(lim 10 sha256sum -- /dev/null $hashed 2>/dev/null)
+sums=$(lim 10 sha256sum -- /dev/null ${hashed:+$hashed} 2>/dev/null)
 echo '@sums'
 printf '%s\n' "$sums" | sed 's/^/|/'
 for f in $(printf '%s\n' "$index" | awk '$5 == "config" { print $2 }'); do
 	if [ "$(printf '%s\n' "$sums" | grep -c "^$f ")" = 1 ]; then send_config "$record/files/$f"; fi
 done
 # shellcheck disable=SC2086 # likewise
-set -- $configs
+set -- ${configs:+$configs}
 set +f
 for config in "$@"; do
 	send_config "$config"

@@ -137,7 +137,12 @@ case $what in
 		"$@" --kubeconfig-dir "$keep/issued" --kubernetes-version "$("$1" version -o short)" >&2 || fail "$*"
 		(umask 022 && mkdir -p -- "${file%/*}") || fail "mkdir ${file%/*}"
 		cp -p -- "$issued" "$new" || fail "cp $issued"
-		case $file in *.pem) print_credentials "$issued" >"$new" ;; esac
+		current=${file%/etc/kubernetes/*}/var/lib/kubelet/pki/kubelet-client-current.pem
+		case $file in
+			*.pem) print_credentials "$issued" >"$new" ;;
+			# As after kubeadm's kubelet-finalize, the certificate is where the kubelet rotates it.
+			*/kubelet.conf) sed "s#\(client-[a-z]*\)-data: .*#\1: $current#" "$issued" >"$new" || fail "writing $new" ;;
+		esac
 		;;
 	link) ln -s -- "$1" "$new" || fail "ln $new" ;;
 	take)

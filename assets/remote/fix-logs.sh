@@ -1,14 +1,13 @@
-# fix-logs.sh ROOT FILE…: deletes rotated logs that the operator has seen in the plan.
+# fix-logs.sh ROOT CTIME FILE…: deletes rotated logs that the operator has seen in the plan. CTIME is the last change of any
+# of them then. A file with a later one has taken the name since.
 #include lib.sh
-root=$1
-shift
+#include old-logs.sh
+root=$1 seen=$2
+shift 2
 
+unchanged=$(list_rotated "$root" | seen=$seen awk '$3 <= ENVIRON["seen"] + 0 { sub(/^[^\/]*/, ""); print }')
 for f in "$@"; do
-	case $f/ in */../* | */./*) refuse "$f is not a plain path" ;; "$root"/var/log/?*) ;; *) refuse "$f is not below /var/log" ;; esac
-	no_links "$f"
-	if [ -f "$f" ] && [ "$(cd -P -- "${f%/*}" && pwd)" != "$(cd -P -- "$root/var/log" && pwd)$(d=${f%/*} && printf '%s' "${d#"$root"/var/log}")" ]; then
-		refuse "a link leads to $f"
-	fi
+	if exists "$f" && ! printf '%s\n' "$unchanged" | grep -qxF -- "$f"; then refuse "$f is no longer the rotated log that was planned"; fi
 done
 rm -f -- "$@" || fail 'deleting the logs'
 echo 'result=deleted'

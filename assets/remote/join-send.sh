@@ -1,12 +1,14 @@
-# join-send.sh ROOT KIND:PATH…: prints a tar of what another node needs to join, after the cluster's kubeadm config and
+# join-send.sh ROOT CONFIG KIND:PATH…: prints a tar of what another node needs to join, after the cluster's kubeadm config and
 # a list of the paths that exist here, with their owners and modes. join-files.sh receives it. It changes nothing.
-# The list ends with a line "end", and has the kind dir for a directory.
+# The list ends with a line "end", and has the kind dir for a directory. CONFIG is empty unless no API server responds.
 #include lib.sh
 #include admin-kubectl.sh
-root=$1
-shift
-require_kubectl
-config=$(admin_kubectl -n kube-system get configmap kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}') || exit 1
+root=$1 config=$2
+shift 2
+if [ -z "$config" ]; then
+	require_kubectl
+	config=$(admin_kubectl -n kube-system get configmap kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}') || exit 1
+fi
 [ -n "$config" ] || refuse 'the ConfigMap kubeadm-config has no ClusterConfiguration'
 printf '%s\n' "$config" | sed 's/^/|/'
 

@@ -1,5 +1,5 @@
 # kube-address.sh set|check ROOT TAG [UNDONE] OLD=NEW…: puts new addresses in the place of old ones in what
-# the parts of Kubernetes on this node read: their kubeconfigs, and the manifest of the API server,
+# the parts of Kubernetes on this node read: their kubeconfigs and root's, and the manifest of the API server,
 # whose probes ask it at its address. Or it says whether that is done (status 0 or 4). What was
 # there stays as ….novatui-TAG. The kubelet reads its own file only when it starts, so it is
 # restarted; etcd and the API server have to be off meanwhile (hold-pod.sh). With UNDONE, the tag of
@@ -46,8 +46,10 @@ renamed() {
 }
 
 changed=''
-for file in "$root"/etc/kubernetes/*.conf "$(pod_api)"; do
+home=$root/root/.kube/config
+for file in "$root"/etc/kubernetes/*.conf "$home" "$(pod_api)"; do
 	[ -f "$file" ] || continue
+	if [ "$file" = "$home" ] && { [ -L "$home" ] || [ -L "${home%/*}" ]; }; then continue; fi
 	text=$(renamed "$file" "$@") || fail "reading $file"
 	current=$(cat -- "$file")
 	[ "$text" != "$current" ] || continue

@@ -341,7 +341,7 @@ not_held() {
 		[ -d "$d" ] || continue
 		pids=$(lasting_holders "$d") || refuse "cannot tell whether a process holds $d (no /proc and no lsof)"
 		# shellcheck disable=SC2086 # numbers
-		[ -z "$pids" ] || refuse "$d is held by process $(name_processes $pids)"
+		[ -z "$pids" ] || refuse "$d is held by process $(name_processes ${pids:+$pids})"
 	done
 }
 

@@ -22,7 +22,13 @@ lim 5 systemctl show haproxy.service keepalived.service nginx.service --no-pager
 
 if [ -n "$invocation" ]; then
 	echo '@kubelet'
-	lim 5 journalctl "_SYSTEMD_INVOCATION_ID=$invocation" -n 300 --no-pager -q -o short-unix 2>/dev/null | cut -c 1-2000 | sed 's/^/|/'
+	said=$(lim 5 journalctl "_SYSTEMD_INVOCATION_ID=$invocation" -n 300 --no-pager -q -o short-unix 2>/dev/null | cut -c 1-2000)
+	printf '%s\n' "$said" | sed 's/^/|/'
+	case $said in *'sandbox image'*)
+		echo '@sandbox-images'
+		pod_crictl images | awk '$1 ~ /\/pause$/ && $2 != "<none>" { print "|" $1 ":" $2 }'
+		;;
+	esac
 fi
 
 # A runtime that is only slow, or has just started, gives other errors.
@@ -47,11 +53,7 @@ for pod in "$@"; do
 	# crictl fails for other reasons too.
 	if [ -n "$image" ]; then
 		pod_runtime
-		case $(lim 5 crictl -r "$runtime" inspecti -q -- "$image" 2>&1 >/dev/null) in *'no such image'*)
-			printf '@no-image %s\n' "$name"
-			pod_crictl images | awk -v name="${image%:*}" '$1 == name && ++seen <= 20 { print "|" $1 ":" $2 }'
-			;;
-		esac
+		case $(lim 5 crictl -r "$runtime" inspecti -q -- "$image" 2>&1 >/dev/null) in *'no such image'*) printf '@no-image %s\n' "$name" ;; esac
 	fi
 	[ -n "$ids" ] || continue
 	printf '@attempt %s\n' "$name"

@@ -289,7 +289,7 @@ directory() {
 	for pid in $(holders "$real"); do pids="$pids$pid "; done
 	say holders "$pids"
 	# shellcheck disable=SC2086 # numbers
-	say holder_names "$(name_processes $pids)"
+	say holder_names "$(name_processes ${pids:+$pids})"
 	beside "$real"
 }
 

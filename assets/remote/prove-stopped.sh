@@ -41,7 +41,7 @@ for a in "$@"; do
 			[ -d "$d" ] || continue
 			pids=$(lasting_holders "$d") || fail "cannot tell whether a process holds $d"
 			# shellcheck disable=SC2086 # numbers
-			[ -z "$pids" ] || say "$d is held by process $(name_processes $pids)" ;;
+			[ -z "$pids" ] || say "$d is held by process $(name_processes ${pids:+$pids})" ;;
 		*) fail "argument $a" ;;
 	esac
 done

@@ -4,6 +4,7 @@
 # told. First come lines KEY=VALUE, then, behind a line "sizes", KiB and paths below the
 # mount point, the largest first.
 #include lib.sh
+#include old-logs.sh
 root=$1 dir=$2 seconds=$3 days=$4
 { renice -n 19 -p $$; ionice -c 3 -p $$; } >/dev/null 2>&1
 at=$(present "$dir")
@@ -44,12 +45,7 @@ if [ -n "$id" ] && [ -d "$journal" ] && share_space "$journal" "$at"; then
 	say journal_old "${found% *}"
 fi
 
-# Rotated logs of a megabyte or more. Those of auditing, logins and etcd are evidence, and a name with a newline could pass for two.
-lim 5 find -H "$root/var/log" -type f -links 1 -size +2048 ! -path '*audit*' ! -name 'auth.*' ! -name 'secure*' ! -name '[bw]tmp*' ! -path "$root/var/log/*etcd*" \
-	! -path '*/journal/*' ! -path '*[![:print:]]*' \( -name '*.[1-9]' -o -name '*.[1-9][0-9]' -o -name '*.gz' -o -name '*.xz' -o -name '*.zst' \
-	-o -name '*[-.]20[0-9][0-9][01][0-9][0-3][0-9]*' \) -exec stat -c '%d %b %B %n' -- {} + 2>/dev/null |
-	on=$on awk '$1 == ENVIRON["on"] { size = $2 * $3; sub(/^[0-9]+ [0-9]+ [0-9]+ /, ""); printf "%.0f %s\n", size, $0 }' |
-	sort -rn | head -n 50 | sed 's/^/rotated=/'
+list_rotated "$root" | sed -n "s/^$on //p" | sort -rn | head -n 50 | sed 's/^/rotated=/'
 [ "$seconds" -gt 0 ] || exit 0
 
 # Files that were deleted and that a process still has open, the largest ten.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/app/readiness"
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/app/session/runner"
 	"github.com/novatui/novatui/app/session/trust"
@@ -21,13 +22,14 @@ import (
 	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/remote/ssh"
 	"github.com/novatui/novatui/ui"
+	"github.com/novatui/novatui/workflows/engine"
 )
 
 const (
-	// glancesAtOnce is how many clusters of the list are looked at together.
-	glancesAtOnce = 3
+	// glancesAtOnce is how many clusters are looked at together. A rota's clusters fit, so that a dead one delays no other.
+	glancesAtOnce = 64
 	// glanceTime bounds one such look.
-	glanceTime = 25 * time.Second
+	glanceTime = time.Minute
 )
 
 // clusterList is the clusters of several cluster files, of which none was chosen:
@@ -66,30 +68,60 @@ func (l *clusterList) Entries() []backend.Entry {
 	return entries
 }
 
-// Look implements backend.Clusters. Whatever a login would ask is declined.
-func (l *clusterList) Look(ctx context.Context, i int) backend.Glance {
+// name returns that of a cluster, or of its file if that is invalid or another has the same.
+func (l *clusterList) name(i int) string {
+	isNamesake := func(c inventory.Cluster) bool { return c.Name == l.clusters[i].Name }
+	if l.problems[i] != "" || slices.ContainsFunc(slices.Concat(l.clusters[:i], l.clusters[i+1:]), isNamesake) {
+		return filepath.Base(l.files[i])
+	}
+	return l.clusters[i].Name
+}
+
+// Look implements backend.Clusters.
+func (l *clusterList) Look(ctx context.Context, i int) backend.Glance { return l.look(ctx, i, false) }
+
+// look declines whatever a login would ask. With records, it writes the record of the nodes that work.
+func (l *clusterList) look(ctx context.Context, i int, records bool) (g backend.Glance) {
+	defer func() {
+		g.Cluster, g.Environment, g.Origin = l.name(i), l.clusters[i].Environment, engine.Origin{ClusterFile: l.files[i]}
+	}()
+	fail := func(why msg.Msg) backend.Glance {
+		return backend.Glance{Summary: readiness.NewUnchecked(l.name(i), why, time.Now())}
+	}
+	if l.problems[i] != "" {
+		return fail(msg.M("clusters.bad-file"))
+	}
 	select {
 	case l.slots <- struct{}{}:
 		defer func() { <-l.slots }()
 	case <-ctx.Done():
-		return backend.Glance{State: etcdops.ClusterUnknown}
+		return fail(msg.M("usage.interrupted"))
 	}
 	ctx, cancel := context.WithTimeout(ctx, glanceTime)
 	defer cancel()
 	if _, here := trust.FindLocalNode(ctx, l.clusters[i]); here {
 		theirs := l.clusters[i].Stranger
-		return backend.Glance{State: etcdops.ClusterUnknown, Said: msg.M("trust.not-looked", "owner", theirs.Owner, "mode", theirs.Mode != 0)}
+		return fail(msg.M("trust.not-looked", "owner", theirs.Owner, "mode", theirs.Mode != 0))
 	}
 	var asker decliner
 	s := l.sessions.sessionWith(l.clusters[i], nil, ssh.Options{Asker: &asker, Undisturbed: true})
 	defer s.Close()
-	f, v, err := s.Diagnose(ctx)
-	if err != nil {
-		return backend.Glance{State: etcdops.ClusterUnknown, Said: msg.M("clusters.late", "seconds", int(glanceTime.Seconds()))}
+	f, v, err := s.Inspect(ctx)
+	switch {
+	case err != nil:
+		return fail(msg.M("clusters.late", "seconds", int(glanceTime.Seconds())))
+	case v.State == etcdops.ClusterUnknown && (asker.asked.Load() || slices.ContainsFunc(f.Nodes, wantsLogin)):
+		g = fail(msg.M("clusters.login"))
+		g.Login = true
+		return g
+	case !slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool { return n.Reachable }):
+		return fail(msg.M("clusters.unreachable"))
+	case records:
+		s.RecordBaseline(ctx, f, v)
 	}
-	g := backend.Glance{State: v.State, Said: v.Headline}
-	g.Login = v.State == etcdops.ClusterUnknown && (asker.asked.Load() || slices.ContainsFunc(f.Nodes, wantsLogin))
-	return g
+	v, _ = s.Advise(f, v)
+	_, runs := s.Runs().Unfinished(ctx, f)
+	return backend.Glance{Summary: readiness.Summarize(f, v, runs)}
 }
 
 // wantsLogin reports whether a node answers and let nobody in who could not be asked.

@@ -3,11 +3,15 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
+	"io"
+	"os"
 	"slices"
 	"sync"
 
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/app/backend/snapshotbrowser"
+	"github.com/novatui/novatui/app/backup"
 	"github.com/novatui/novatui/app/practice/drill"
 	"github.com/novatui/novatui/remote/inventory"
 )
@@ -35,6 +39,16 @@ func (d *desk) listServices(browser *snapshotbrowser.Browser) backend.Services {
 		services.Seat = &traineeSeat{seat: place}
 	}
 	return services
+}
+
+// BackUp implements backend.Trainer.
+func (d *desk) BackUp(ctx context.Context) error {
+	dir, backups := d.term.env.drillStore().BackupDir(), d.term.backups()
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return fmt.Errorf("creating a directory for the backup: %w", err)
+	}
+	backups.Console.Stdout, backups.Console.Stderr = io.Discard, io.Discard // The wizard has the terminal.
+	return backups.Save(ctx, d.Session, dir, backup.SaveOptions{})
 }
 
 // hasFileChanged is backend.Services.FileChanged.

@@ -8,7 +8,9 @@ import (
 
 	"github.com/novatui/novatui/app/output"
 	"github.com/novatui/novatui/app/practice/drill"
+	"github.com/novatui/novatui/app/readiness"
 	"github.com/novatui/novatui/app/session/runner"
+	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -22,8 +24,8 @@ type diagnoseOptions struct {
 	from      offlineSource
 	save      string
 	anonymize bool
-	// isBrief makes it `novatui status`.
-	isBrief bool
+	// isBrief makes it `novatui status`, which alone has all and check.
+	isBrief, all, check bool
 }
 
 func newDiagnose(o *diagnoseOptions) *cobra.Command {
@@ -49,6 +51,12 @@ func newDiagnose(o *diagnoseOptions) *cobra.Command {
 }
 
 func (o *diagnoseOptions) run(cmd *cobra.Command) error {
+	if o.all {
+		return o.checkAll(cmd)
+	}
+	if len(o.from) > 0 && (o.check || o.term.format == "prometheus") {
+		return wrongUsage(msg.M("readiness.usage.live"), helpHint(cmd))
+	}
 	if err := o.checkSave(cmd); err != nil {
 		return err
 	}
@@ -64,8 +72,11 @@ func (o *diagnoseOptions) diagnoseCluster(ctx context.Context) error {
 		return err
 	}
 	defer s.Close()
-	d := diagnosed{isBrief: o.isBrief}
-	if d.facts, d.verdict, err = s.Diagnose(ctx); err != nil {
+	d, diagnose := diagnosed{isBrief: o.isBrief}, s.Diagnose
+	if o.isBrief {
+		diagnose = s.Inspect
+	}
+	if d.facts, d.verdict, err = diagnose(ctx); err != nil {
 		return err
 	}
 	d.verdict, d.assessed = s.Advise(d.facts, d.verdict)
@@ -86,7 +97,7 @@ func (o *diagnoseOptions) diagnoseCluster(ctx context.Context) error {
 			return err
 		}
 	}
-	return requireDiagnosis(d.facts)
+	return o.judge(requireDiagnosis(d.facts), d.summarize())
 }
 
 // diagnosed is a diagnosis of a cluster, live or from a bundle.
@@ -101,7 +112,14 @@ type diagnosed struct {
 	isBrief, isNextStep bool
 }
 
+func (d diagnosed) summarize() readiness.Summary {
+	return readiness.Summarize(d.facts, d.verdict, d.runs)
+}
+
 func (d diagnosed) print(term *terminal) error {
+	if term.format == "prometheus" {
+		return readiness.WriteMetrics(term.stdout, []readiness.Summary{d.summarize()})
+	}
 	ranked := workflows.JudgeRuns(d.runs, d.facts, d.verdict)
 	if term.format == "chat" {
 		return term.console().WriteChat(d.facts, d.verdict, d.held, ranked)
@@ -112,7 +130,7 @@ func (d diagnosed) print(term *terminal) error {
 	}
 	out := output.NewDiagnosis(d.facts, d.verdict, d.assessed, pr)
 	out.Holder, out.Unfinished, out.RunNames, out.Origin = output.NewHolder(d.held), ranked, term.runner().RunNames(), term.origin
-	out.Bundle = d.bundle
+	out.Bundle, out.Risks = d.bundle, output.EncodeRisks(d.verdict.Risks, term.origin, pr)
 	for _, r := range d.runs {
 		out.Runs = append(out.Runs, output.NewRun(r, d.bundle == nil && drill.IsOver(r), term.msgs()))
 	}

@@ -130,7 +130,10 @@ func (o *drillOptions) start(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(drill.RequirePrograms(s), o.term.needsTerminal()); err != nil {
+	if !o.isOnStaging() { // Those nodes have their own.
+		err = drill.RequirePrograms(s)
+	}
+	if err := cmp.Or(err, o.term.needsTerminal()); err != nil {
 		return err
 	}
 	t := &drill.Training{Scenario: s, State: drill.State{Name: s.Name, Folder: o.folder, Guided: o.guided, Attempt: drills.Attempt{Drill: s.Name}}}

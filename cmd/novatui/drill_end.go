@@ -25,7 +25,7 @@ func newDrillEnd(o *drillOptions) *cobra.Command {
 				return err
 			}
 			if keep && open.Machines != nil {
-				return o.keepDrillData(*open.Machines)
+				return o.keepDrillData(cmd.Context(), *open.Machines)
 			}
 			if err := o.end(cmd.Context(), o.staging.Confirm); err != nil {
 				return err
@@ -56,9 +56,22 @@ func (o *drillOptions) end(ctx context.Context, confirm string) error {
 	return o.undo(ctx, open.Machines.Run, drill.RollbackTerms{Confirm: confirm})
 }
 
-// keepDrillData closes a drill on machines without touching them, and says what stays.
-func (o *drillOptions) keepDrillData(m drill.Machines) error {
-	if err := o.term.env.drillStore().KeepData(m); err != nil {
+// keepDrillData closes a drill on machines without a rollback, and says what stays.
+func (o *drillOptions) keepDrillData(ctx context.Context, m drill.Machines) error {
+	store := o.term.env.drillStore()
+	if err := store.KeepData(m); err != nil {
+		return err
+	}
+	o.finder.origin.ClusterFile = m.Cluster
+	own, err := o.sessions.open(ctx, toChange)
+	if err != nil {
+		return err
+	}
+	defer own.Close()
+	if err := o.sessions.drills().CancelTimers(ctx, own, m); err != nil {
+		return err // The drill stays open, so that this can be repeated.
+	}
+	if err := store.Forget(); err != nil {
 		return err
 	}
 	o.term.advise("practice.data-kept", "tag", m.Tag)

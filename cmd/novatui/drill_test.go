@@ -1,15 +1,19 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/creack/pty"
 
 	"github.com/novatui/novatui/app/practice/drill"
+	"github.com/novatui/novatui/app/practice/drills"
+	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
@@ -27,8 +31,8 @@ func TestDrillsCanBePlayed(t *testing.T) {
 			if s.Name != "stop" && s.Name != "two-at-once" {
 				labtest.OnlyFull(t)
 			}
-			if len(s.Missing) > 0 {
-				t.Skipf("needs %v", s.Missing)
+			if len(s.Missing) > 0 || s.IsScripted() {
+				t.Skip("it needs other programs, and has a test of its own")
 			}
 			said, errs, status := run(t, t.TempDir(), "drill", "check", s.Name)
 			if status != 0 || !strings.Contains(said, "100 points") {
@@ -71,5 +75,26 @@ func TestDrillOutlivesItsTerminal(t *testing.T) {
 	}
 	if _, err := os.Stat(state[0]); !os.IsNotExist(err) {
 		t.Errorf("the drill is still noted: %v", err)
+	}
+}
+
+func TestDrillsOnTheControlPlaneCanBePlayedInALab(t *testing.T) {
+	addKubernetesToPath(t)
+	all, err := drill.LoadScenarios("")
+	testkit.Must(t, err)
+	all = slices.DeleteFunc(all, func(s drills.Scenario) bool { return !s.IsScripted() || s.Script.NeedsMachines })
+	for _, s := range labtest.ChooseCases(t, all, func(s drills.Scenario) []string { return []string{fmt.Sprint(s.Script.Nodes), s.Repairs[0]} }) {
+		t.Run(s.Name, func(t *testing.T) {
+			if said, errs, status := run(t, t.TempDir(), "drill", "check", s.Name); status != 0 || !strings.Contains(said, "100 points") {
+				t.Errorf("exit status %d\n%s%s", status, said, errs)
+			}
+		})
+	}
+}
+
+// A drill that breaks a host's swap or runtime must never reach this machine, whose files a lab's nodes share.
+func TestLabRefusesDrillsThatNeedMachines(t *testing.T) {
+	if _, errs, status := run(t, t.TempDir(), "drill", "check", "first-reboot"); status != 3 || !strings.Contains(errs, "only a staging cluster") {
+		t.Errorf("exit status %d\n%s", status, errs)
 	}
 }

@@ -17,6 +17,7 @@ import (
 const (
 	exitDone        = 0
 	exitUsage       = 2 // wrong usage, or a bad file
+	exitNeedsAction = 7 // status --check
 	exitInterrupted = 130
 )
 
@@ -39,6 +40,8 @@ func exitStatus(ctx context.Context, err error) int {
 	outcome := engine.OutcomeOf(err)
 	switch {
 	case outcome != engine.OutcomeFailed:
+	case errors.Is(err, errNeedsAction):
+		return exitNeedsAction
 	case errors.As(err, &usage) && runner.InterruptedBy(ctx) == "": // An interrupted read looks like a bad file.
 		return exitUsage
 	case runner.InterruptedBy(ctx) != "":

@@ -36,6 +36,12 @@ func speakHelp(pr *msg.Printer, root *cobra.Command) {
 	speakCommand(pr, root)
 }
 
+// keepCommonCommands leaves only the first group in the root's help, and says where the others are.
+func keepCommonCommands(pr *msg.Printer, root *cobra.Command) {
+	more := pr.T("help.head.more", "command", "{{.CommandPath}}")
+	root.SetUsageTemplate(strings.NewReplacer(":= .Groups}}", ":= slice .Groups 0 1}}", more, pr.T("help.head.all")+"\n"+more).Replace(root.UsageTemplate()))
+}
+
 // cutIntroduction removes the examples and all but the first paragraph from the root's help and returns them, so that
 // the common commands are among its first lines.
 func cutIntroduction(pr *msg.Printer, root *cobra.Command) string {

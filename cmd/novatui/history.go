@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/app/practice/drill"
 	"github.com/novatui/novatui/app/session/trust"
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/report/runhistory"
@@ -133,13 +134,14 @@ func (r runStore) complete(*cobra.Command, []string, string) ([]string, cobra.Sh
 	return ids, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveKeepOrder
 }
 
-// choose returns the run that was named, or the newest.
+// choose returns the run that was named, or the newest. A rehearsal, which a timer may have started, is not meant.
 func (r runStore) choose(args []string) (string, error) {
 	if len(args) == 1 {
 		return args[0], nil
 	}
-	if runs := r.list(""); len(runs) > 0 {
-		return runs[0].ID, nil
+	isOperators := func(run engine.RunInfo) bool { return !drill.IsPractice(run) || run.Origin.Drill != "" }
+	if run, found := lists.Find(r.list(""), isOperators); found {
+		return run.ID, nil
 	}
 	return "", wrongUsage(msg.M("usage.no-run-yet"), msg.M("usage.hint.runs"))
 }

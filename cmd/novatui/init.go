@@ -31,7 +31,7 @@ func newInit(term *terminal, finder *clusterFinder, sessions *connector) *cobra.
 	o := &initOptions{term: term, finder: finder, sessions: sessions}
 	cmd := &cobra.Command{
 		Use:     "init",
-		GroupID: groupProgram,
+		GroupID: groupCommon,
 		Example: `  novatui init --nodes ops@m1
   novatui init --cluster inventory/prod/hosts.yaml
   novatui init --nodes ops@m1 --name nova-prod --global`,

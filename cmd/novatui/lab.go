@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -44,6 +45,7 @@ func newLab(term *terminal) *cobra.Command {
 
 func newLabUp(term *terminal) *cobra.Command {
 	var o lab.Options
+	var isAlive bool
 	cmd := &cobra.Command{
 		Use: "up [--dir DIR] [--nodes N]",
 		Example: `  novatui lab up
@@ -59,6 +61,9 @@ func newLabUp(term *terminal) *cobra.Command {
 			if err != nil {
 				return drill.WrapLabError(err)
 			}
+			if err := furnishLab(cmd.Context(), term, l, o, isAlive); err != nil {
+				return errors.Join(drill.WrapLabError(err), drill.StopLab(cmd.Context(), l))
+			}
 			if err := output.WriteText(term.stdout, "the path of the cluster file", l.ClusterFile()+"\n"); err != nil {
 				return err
 			}
@@ -69,9 +74,25 @@ func newLabUp(term *terminal) *cobra.Command {
 	cmd.Flags().StringVar(&o.Dir, "dir", "", "help.flag.new-dir")
 	cmd.Flags().IntVar(&o.Nodes, "nodes", 3, "help.flag.members-of-lab")
 	cmd.Flags().IntVar(&o.Spare, "spare", 0, "help.flag.spare-of-lab")
+	cmd.Flags().BoolVar(&isAlive, "alive", false, "help.flag.alive")
 	labPlatform(cmd, &o.Platform)
 	_ = cmd.MarkFlagDirname("dir")
 	return cmd
+}
+
+// furnishLab gives a kubeadm lab a real control plane, if this machine has the programs.
+func furnishLab(ctx context.Context, term *terminal, l *lab.Lab, o lab.Options, isAlive bool) error {
+	if o.Platform == lab.PlatformKubeadm && o.Spare == 0 && o.Nodes <= 3 && lab.HasKubernetesPrograms() {
+		term.printLine("drill.lab.starting-kubernetes")
+		if err := l.InstallKubernetes(ctx); err != nil {
+			return err
+		}
+		term.advise("drill.lab.kubectl", "file", remote.Quote(l.AdminConfig()))
+	}
+	if isAlive {
+		return l.Animate(ctx)
+	}
+	return nil
 }
 
 // labPlatform adds the flag that says how a lab runs etcd.

@@ -19,6 +19,8 @@ import (
 // manualStep runs the example of a page whose command begins with "novatui " and command.
 type manualStep struct {
 	page, command string
+	// earlier is the command in the manual of the last release, if that had another.
+	earlier string
 	// prepare brings the lab into the state that the page describes.
 	prepare func(*archiveLab)
 	status  int
@@ -42,11 +44,11 @@ var manualScenario = []manualStep{
 	{page: "incident/first-steps.md", command: "apply"},
 	{page: "incident/runs.md", command: "history"},
 
-	{page: "backups/nightly.md", command: "--batch snapshot save", prepare: createPrices},
+	{page: "backups/nightly.md", command: "--batch", prepare: createPrices},
 	{page: "setup/audit-events.md", command: "events"},
 	{page: "snapshots.md", command: "snapshot verify"},
 	{page: "backups/rehearse.md", command: "rehearse"},
-	{page: "backups/nightly.md", command: "diagnose", prepare: deletePricesUnderFollower},
+	{page: "backups/nightly.md", prepare: deletePricesUnderFollower, command: "status", earlier: "diagnose"},
 	{page: "recovery/deleted-objects.md", command: "undelete"},
 	{page: "recovery/deleted-objects.md", command: "snapshot get"},
 	{page: "recovery/deleted-objects.md", command: "snapshot diff"},
@@ -65,15 +67,16 @@ var manualScenario = []manualStep{
 
 // unrunExamples need what a lab lacks, so their commands are only parsed.
 var unrunExamples = []manualStep{
-	{page: "backups/nightly.md", command: "snapshot install-timer"}, // For root, it writes to this machine's /etc.
-	{page: "backups/monitoring.md", command: "diagnose"},            // an installed timer
-	{page: "incident/repair.md", command: "repair"},                 // kubeadm's control plane
-	{page: "incident/changes.md", command: "changes"},               // likewise
-	{page: "recovery/who.md", command: "who"},                       // an API server's audit log
+	{page: "backups/nightly.md", command: "snapshot install-timer"},         // For root, it writes to this machine's /etc.
+	{page: "backups/monitoring.md", command: "status", earlier: "diagnose"}, // an installed timer
+	{page: "backups/readiness.md", command: "status --all"},                 // several clusters
+	{page: "incident/repair.md", command: "repair"},                         // kubeadm's control plane
+	{page: "incident/changes.md", command: "changes"},                       // likewise
+	{page: "recovery/who.md", command: "who"},                               // an API server's audit log
 }
 
 func (s manualStep) selects(e manualExample) bool {
-	return e.page == "docs/"+s.page && strings.HasPrefix(e.command, "novatui "+s.command)
+	return e.page == "docs/"+s.page && (strings.HasPrefix(e.command, "novatui "+s.command) || e.command == "novatui "+s.earlier)
 }
 
 func listAllExamples(t *testing.T, root string) (all []manualExample) {

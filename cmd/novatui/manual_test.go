@@ -86,7 +86,9 @@ func listCalls(script string) ([][]string, error) {
 
 // parseCall returns why the command line rejects the arguments. A mention in a sentence may leave out the operands.
 func parseCall(args []string, isMention bool) error {
-	cmd, rest, err := newRoot(&program{}).Find(args)
+	root := newRoot(&program{})
+	root.InitDefaultHelpCmd()
+	cmd, rest, err := root.Find(args)
 	if err == nil {
 		err = cmd.ParseFlags(rest)
 	}

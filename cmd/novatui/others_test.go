@@ -12,9 +12,9 @@ import (
 
 	"github.com/novatui/novatui/app/backend"
 	"github.com/novatui/novatui/app/practice/lab"
+	"github.com/novatui/novatui/app/readiness"
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/remote/ssh"
 )
@@ -129,7 +129,7 @@ func TestGlance(t *testing.T) {
 		g := list.Look(t.Context(), i)
 		login := name == "unknown-key.yaml" || name == "no-login.yaml"
 		healthy := name == filepath.Base(l.ClusterFile())
-		if g.Login != login || (g.State == etcdops.ClusterHealthy) != healthy || g.Said.Zero() {
+		if g.Login != login || (g.State == readiness.Working) != healthy || g.Headline.Zero() {
 			t.Errorf("%s: %+v", name, g)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/novatui/novatui/app/session/runner"
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/remote/inventory"
 )
 
 // program is one invocation. It holds what the global flags set, and newRoot hands each command the parts that it needs.
@@ -77,6 +78,12 @@ func (p *program) checkGlobals(cmd *cobra.Command) error {
 	}
 	if p.term.origin.ClusterFile != "" && p.term.origin.Nodes != "" {
 		return wrongUsage(msg.M("usage.cluster-and-nodes"), msg.M("usage.hint.one-of-them"))
+	}
+	if given := p.term.origin.ClusterFile; given != "" {
+		file, err := inventory.Resolve(given, p.term.env.get("XDG_CONFIG_HOME"))
+		if p.term.origin.ClusterFile = file; err != nil {
+			return badFile(err, msg.Msg{})
+		}
 	}
 	if err := checkUnit(p.term.origin.Unit); err != nil {
 		return err

@@ -65,6 +65,7 @@ func TestGoldenExitStatuses(t *testing.T) {
 	for name, err := range map[string]error{
 		"done": nil, "failed": errSilent, "usage": wrongUsage(helpHint(&cobra.Command{}), helpHint(&cobra.Command{})), "refused": engine.ErrRefused,
 		"stopped": engine.ErrStopped, "locked": engine.ErrLocked, "unknown": engine.ErrUnknown, "interrupted": engine.ErrInterrupted,
+		"needs-action": errNeedsAction,
 	} {
 		lines = append(lines, fmt.Sprint(exitStatus(context.Background(), err), " ", name))
 	}
@@ -83,6 +84,7 @@ var schemaTypes = map[string]reflect.Type{
 	"who": reflect.TypeFor[auditlog.Report](), "audit": reflect.TypeFor[runevents.Document](), "unseal": reflect.TypeFor[unsealJSON](),
 	"login": reflect.TypeFor[ldaplogin.Document](), "secret-access": reflect.TypeFor[runevents.Record](), "event-search": reflect.TypeFor[runevents.Timeline](),
 	"recover": reflect.TypeFor[recovered.Document](), "bundle": reflect.TypeFor[bundle.Bundle](), "changes": reflect.TypeFor[output.Changes](),
+	"readiness": reflect.TypeFor[output.Readiness](),
 }
 
 // storedSchemas are those of the files that a later version has to read.

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"os"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -22,7 +23,7 @@ func newRehearse(term *terminal, sessions *connector) *cobra.Command {
 	o := &rehearseOptions{term: term, sessions: sessions}
 	cmd := &cobra.Command{
 		Use:     "rehearse [FILE|DIR]",
-		GroupID: groupLearn,
+		GroupID: groupCommon,
 		Example: `  novatui rehearse backup.db.tar.gz
   novatui rehearse /backup
   novatui rehearse --nodes ops@m1
@@ -44,7 +45,13 @@ func (o *rehearseOptions) run(ctx context.Context, file string) error {
 	if err := cmp.Or(o.Check(), err); err != nil {
 		return err
 	}
-	o.JSON, o.Version = format == "json", currentVersion().Version
+	o.JSON, o.Version, o.Dirs = format == "json", currentVersion().Version, o.term.env.stateDir()
+	if info, err := os.Stat(file); err == nil && info.IsDir() && o.sessions.finder.isNamed() {
+		if o.Session, err = o.sessions.open(ctx, toRead); err != nil {
+			return err
+		}
+		defer o.Session.Close()
+	}
 	if file == "" {
 		dir, err := scratch.New("")
 		if err != nil {

@@ -60,8 +60,6 @@ func newRepair(o *repairOptions, name string) *cobra.Command {
 		o.plan.addNodesFlag(cmd, &o.plan.gone, "gone")
 	case nodeops.ProcedureSalvage, nodeops.ProcedureJoin:
 		o.plan.addNodesFlag(cmd, &o.plan.gone, "gone")
-	case nodeops.ProcedureDefrag:
-		cmd.GroupID = groupCommon
 	case nodeops.ProcedurePostRestore:
 		cmd.Flags().StringSliceVar(&o.plan.deleted, "delete-node", nil, "help.flag.delete-node")
 	default:

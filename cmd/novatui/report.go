@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 
 	"github.com/spf13/cobra"
@@ -10,6 +9,7 @@ import (
 	"github.com/novatui/novatui/app/output"
 	"github.com/novatui/novatui/app/practice/drill"
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/report"
 	"github.com/novatui/novatui/workflows/report/runhistory"
@@ -18,7 +18,7 @@ import (
 func newReport(term *terminal, runs runStore) *cobra.Command {
 	return &cobra.Command{
 		Use:     "report [RUN]",
-		GroupID: groupRuns,
+		GroupID: groupCommon,
 		Example: `  novatui report
   novatui report RUN --lang ru > report.md`,
 		Args:              atMost(1),
@@ -29,34 +29,29 @@ func newReport(term *terminal, runs runStore) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			r, err := loadReport(term.env.runsDir(), id)
+			incident, err := loadIncident(term.env.runsDir(), id)
 			if err != nil {
 				return err
 			}
-			if term.wantsJSON() {
-				return output.WriteJSON(term.stdout, r)
+			if own, _ := lists.Find(incident, func(p report.Part) bool { return p.Run == id }); term.wantsJSON() {
+				return output.WriteJSON(term.stdout, own.Report)
 			}
-			return output.WriteText(term.stdout, "the report", r.Markdown(term.msgs()))
+			return output.WriteText(term.stdout, "the report", incident.Markdown(term.msgs()))
 		},
 	}
 }
 
-// loadReport reads a run's report, or makes one from the journal for a run
-// that ended without (a crash), which then proves nothing.
-func loadReport(dir, id string) (report.Report, error) {
-	var r report.Report
-	stored, events, err := engine.LoadRun(dir, id)
+// loadIncident reads the reports of a run and of those around it. That of a run which has crashed is made from its journal,
+// and proves nothing.
+func loadIncident(dir, id string) (report.Incident, error) {
+	incident, err := runhistory.LoadIncident(dir, id)
 	if errors.Is(err, fs.ErrNotExist) {
-		return r, newNoRunError(id)
+		return nil, newNoRunError(id)
 	}
-	if err != nil {
-		return r, fmt.Errorf("reading run %s: %w", id, err)
+	for i, p := range incident {
+		if info, err := engine.Info(dir, p.Run); err == nil && drill.IsOver(info) {
+			incident[i].Summary.Todo = []report.Todo{{Text: msg.M("runs.drill-over")}, {Text: drillAgain(info)}}
+		}
 	}
-	if r, err = runhistory.LoadReport(dir, id, stored, events); err != nil {
-		return r, err
-	}
-	if info, err := engine.Info(dir, id); err == nil && drill.IsOver(info) {
-		r.Summary.Todo = []report.Todo{{Text: msg.M("runs.drill-over")}, {Text: drillAgain(info)}}
-	}
-	return r, nil
+	return incident, err
 }

@@ -22,7 +22,7 @@ func newRollback(term *terminal, sessions *connector, runs runStore) *cobra.Comm
 	o := &runOptions{term: term, sessions: sessions}
 	cmd := &cobra.Command{
 		Use:     "rollback [RUN]",
-		GroupID: groupRuns,
+		GroupID: groupCommon,
 		Example: `  novatui rollback
   novatui rollback RUN
   novatui rollback RUN --dry-run

@@ -77,11 +77,15 @@ func newRoot(p *program) *cobra.Command {
 			w.commands = append(w.commands, cmd.Name())
 		}
 	}
-	root.SetHelpCommand(newHelp())
+	var listsAll bool
+	root.SetHelpCommand(newHelp(&listsAll))
 	root.SetHelpCommandGroupID(groupProgram)
 	help := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
 		speakHelp(term.msgs(), root)
+		if cmd == root && !listsAll {
+			keepCommonCommands(term.msgs(), root)
+		}
 		if cmd == root {
 			defer fmt.Fprint(cmd.OutOrStdout(), cutIntroduction(term.msgs(), root))
 		}
@@ -159,10 +163,11 @@ func oneOf(list []string) msg.Msg { return msg.M("usage.hint.one-of", "list", li
 
 // newHelp is cobra's help command, with a usage error where cobra would print
 // the help of the program and succeed.
-func newHelp() *cobra.Command {
-	return &cobra.Command{
+func newHelp(listsAll *bool) *cobra.Command {
+	cmd := &cobra.Command{
 		Use: "help [COMMAND]",
-		Example: `  novatui help plan
+		Example: `  novatui help --all
+  novatui help plan
   novatui help lab break`,
 		ValidArgsFunction: completeCommands,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -177,6 +182,8 @@ func newHelp() *cobra.Command {
 			return found.Help()
 		},
 	}
+	cmd.Flags().BoolVar(listsAll, "all", false, "help.flag.all-commands")
+	return cmd
 }
 
 func completeCommands(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {

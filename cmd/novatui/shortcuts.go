@@ -18,8 +18,16 @@ func makeShortcut(cmd *cobra.Command, path, name string) *cobra.Command {
 }
 
 func newStatus(term *terminal, sessions *connector) *cobra.Command {
-	cmd := makeShortcut(newDiagnose(&diagnoseOptions{term: term, sessions: sessions, isBrief: true}), "diagnose", "status")
-	cmd.Annotations, cmd.Example = nil, "  novatui status\n  novatui status --nodes ops@m1\n  novatui status -o wide"
+	o := &diagnoseOptions{term: term, sessions: sessions, isBrief: true}
+	cmd := makeShortcut(newDiagnose(o), "diagnose", "status")
+	cmd.Annotations, cmd.PreRunE = nil, term.offerFormats("table", "json", "chat", "wide", "prometheus")
+	cmd.Example = `  novatui status
+  novatui status --nodes ops@m1
+  novatui status -o wide
+  novatui status --all
+  novatui status --all --check -o prometheus`
+	cmd.Flags().BoolVar(&o.all, "all", false, "help.flag.all-clusters")
+	cmd.Flags().BoolVar(&o.check, "check", false, "help.flag.check")
 	return cmd
 }
 

@@ -109,7 +109,7 @@ func (o *timerOptions) checkTimerToken(ctx context.Context) error {
 	return err
 }
 
-// installTimer writes a service that saves, and the timer that starts it.
+// installTimer writes the units, and puts them to work.
 func (o *timerOptions) installTimer(ctx context.Context) error {
 	c, err := o.finder.inventory(ctx)
 	if err != nil {
@@ -141,8 +141,8 @@ func (o *timerOptions) installTimer(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if len(left) > 0 && o.confirm == "" {
-		if err := o.agreedToUnits(ctx, left, c.Name); err != nil {
+	if (len(left) > 0 || backup.HasSystemd()) && o.confirm == "" { // Units that exist may have been disabled on purpose.
+		if err := o.agreedToUnits(ctx, units, c.Name); err != nil {
 			return err
 		}
 	}
@@ -151,13 +151,21 @@ func (o *timerOptions) installTimer(ctx context.Context) error {
 	}
 	jobs, id := backupjob.Store(env.stateDir()), backupjob.ID{Cluster: c.Name, Dir: o.Dir, Full: o.Full}
 	o.term.backups().WarnUnrecorded(jobs.RegisterTimer(id, units[len(units)-1].Path, o.Every))
+	return o.startUnits(ctx, units, root)
+}
+
+// startUnits prints their paths first.
+func (o *timerOptions) startUnits(ctx context.Context, units []backup.Unit, root bool) error {
 	for _, u := range units {
 		if err := output.WriteText(o.term.stdout, "the answer", u.Path+"\n"); err != nil {
 			return err
 		}
 	}
-	o.term.backups().PrintEnableSteps(units, root)
-	return nil
+	if !backup.HasSystemd() {
+		o.term.backups().PrintEnableSteps(units, root)
+		return nil
+	}
+	return o.term.backups().StartUnits(ctx, units, root)
 }
 
 // predictServiceEnv returns the variables that locate the services' state directory. A job that is registered in another

@@ -182,8 +182,8 @@ func TestListLeavesStrangersAlone(t *testing.T) {
 	leave(t, file, door(t))
 	p := &program{term: terminal{env: []string{"NOVATUI_SSH=none"}}}
 	p.term.msgs()
-	if g := newClusterList(&p.term, p.newConnector(), []string{file}).Look(t.Context(), 0); g.Said.ID != "trust.not-looked" || g.Login {
-		t.Errorf("%+v: %s", g, p.term.msgs().S(g.Said))
+	if g := newClusterList(&p.term, p.newConnector(), []string{file}).Look(t.Context(), 0); g.Headline.ID != "trust.not-looked" || g.Login {
+		t.Errorf("%+v: %s", g, p.term.msgs().S(g.Headline))
 	}
 }
 

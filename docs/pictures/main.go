@@ -10,6 +10,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -25,7 +26,7 @@ const (
 )
 
 // manualScreens are the screens that the manual shows. No others are committed.
-var manualScreens = []string{"changes", "dashboard", "incident", "plan", "quiz", "run", "space"}
+var manualScreens = []string{"changes", "clusters", "dashboard", "incident", "plan", "quiz", "run", "space"}
 
 func main() {
 	program := flag.String("program", "bin/novatui", "the program to show")
@@ -50,7 +51,7 @@ func run(program, out string, all bool) (err error) {
 	}
 	t.lab("up")
 	t.tmux("new-session", "-d", "-x", strconv.Itoa(usual.w), "-y", strconv.Itoa(usual.h), ";", "set", "status", "off", ";", "set", "remain-on-exit", "on")
-	for _, script := range []func(*terminal){recordRepair, showRejoin, showTabs, showRestore, showDrill} {
+	for _, script := range []func(*terminal){recordRepair, showRejoin, showTabs, showRestore, showClusters, showDrill} {
 		script(t)
 	}
 	err, t.ctx = t.err, context.WithoutCancel(ctx)
@@ -67,7 +68,7 @@ func run(program, out string, all bool) (err error) {
 func (t *terminal) openBroken(fault string) {
 	t.lab("break", fault)
 	t.open("--cluster", filepath.Join(t.dir, "lab", "novatui.yaml"))
-	t.waitFor(`› (Rejoin member|Restore snapshot).*★`)
+	t.waitFor(`› (Rejoin member|Restore).*★`)
 }
 
 // recordRepair makes the README's recording, in real time.
@@ -163,6 +164,26 @@ func showRestore(t *terminal) {
 	t.press("Enter")
 	t.waitFor("Type the cluster name")
 	t.shoot("confirm-restore", "C-c", "Enter")
+}
+
+// showClusters lists the broken lab beside one that has a backup, and one whose backup was rehearsed too.
+func showClusters(t *terminal) {
+	const add = `mkdir -p novatui/clusters && sed "s/^cluster: .*/cluster: $1/" "$0/novatui.yaml" >"novatui/clusters/$1.yaml"`
+	t.exec("sh", "-c", add, "lab", clusterName)
+	for _, name := range []string{"payments", "staging"} {
+		t.exec(t.program, "lab", "--dir", filepath.Join(t.dir, name), "up")
+		defer func() {
+			_ = exec.CommandContext(t.ctx, t.program, "lab", "--dir", filepath.Join(t.dir, name), "down").Run()
+		}() //nolint:gosec // also after an error
+		t.exec("sh", "-c", add, name, name)
+		t.exec(t.program, "backup", "--full", name+"-backups/", "--cluster", name)
+	}
+	t.exec(t.program, "rehearse", "staging-backups")
+	t.open()
+	t.waitFor(`(?s)nova-lab +down.*payments +working.*staging +working`)
+	t.press("Down")
+	t.waitFor("never been rehearsed")
+	t.shoot("clusters")
 }
 
 func showDrill(t *terminal) {

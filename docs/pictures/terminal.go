@@ -50,7 +50,7 @@ func (t *terminal) exec(program string, args ...string) string {
 	}
 	cmd := exec.CommandContext(t.ctx, program, args...) //nolint:gosec // tmux, or the program that was named
 	cmd.Dir = t.dir
-	cmd.Env = append(os.Environ(), "XDG_STATE_HOME="+filepath.Join(t.dir, "state"), "LANG=C.UTF-8", "LC_ALL=C.UTF-8", "COLORTERM=truecolor")
+	cmd.Env = append(os.Environ(), "XDG_STATE_HOME="+filepath.Join(t.dir, "state"), "XDG_CONFIG_HOME="+t.dir, "LANG=C.UTF-8", "LC_ALL=C.UTF-8", "COLORTERM=truecolor")
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.err = fmt.Errorf("%s %s: %w: %s", program, strings.Join(args, " "), err, out)
@@ -123,7 +123,8 @@ func (t *terminal) drawScreen(name string, at size, lang string) string {
 		last = plain
 		return settled && len(lines) == at.h && strings.Count(lines[at.h-2], "─") == at.w-2 && cyrillic.MatchString(lines[at.h-1]) == (lang == "ru")
 	})
-	return svg(screen, at)
+	const home = "/home/operators" // It takes the place of the temporary directory, in the same width.
+	return svg(strings.ReplaceAll(screen, t.dir, home[:min(len(home), len(t.dir))]), at)
 }
 
 // shootVariants takes pictures of the screen in every size and language. A question takes no keys but its answer, so

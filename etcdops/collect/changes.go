@@ -28,6 +28,13 @@ type Baselines struct {
 	mu sync.Mutex
 	// mirrors has the last reading for each node. A run diagnoses every two seconds, and a reading takes the entire WAL.
 	mirrors map[string]mirrorReading
+	// surveys has the last one of each node, so that one diagnosis is compared and recorded from the same.
+	surveys map[string]takenSurvey
+}
+
+type takenSurvey struct {
+	factsOf time.Time
+	survey  *baseline.Survey
 }
 
 type mirrorReading struct {
@@ -61,6 +68,9 @@ func (b *Baselines) AddChanges(ctx context.Context, f etcdops.Facts, suspects ma
 		if peer >= 0 {
 			others[i].Peer, others[i].Translation = surveys[peer], controlplane.Translation{From: identify(f, nodes[peer]), To: identify(f, n)}
 		}
+		if !n.Read.OK() {
+			nodes[i].IssuingConfig = others[i].IssuingConfig
+		}
 		if programs, isWanted := suspects[n.Name]; isWanted && surveys[i] != nil {
 			nodes[i].Changes, nodes[i].Baseline = surveys[i].Compare(others[i], programs), surveys[i].Describe()
 		}
@@ -86,12 +96,22 @@ func (b *Baselines) Record(ctx context.Context, f etcdops.Facts, nodes []string)
 }
 
 func (b *Baselines) survey(ctx context.Context, f etcdops.Facts, n controlplane.Node) (*baseline.Survey, error) {
+	b.mu.Lock()
+	last := b.surveys[n.Name]
+	b.mu.Unlock()
+	if last.survey != nil && last.factsOf.Equal(f.CollectedAt) {
+		return last.survey, nil
+	}
 	conn, err := b.access.conns.Conn(ctx, n.Name)
 	if err != nil {
 		return nil, fmt.Errorf("connecting to %s: %w", n.Name, err)
 	}
 	host, _ := f.NodeByName(n.Name)
-	return baseline.Read(ctx, conn, baseline.Node{Host: host, Plane: n})
+	survey, err := baseline.Read(ctx, conn, baseline.Node{Host: host, Plane: n})
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.surveys[n.Name] = takenSurvey{f.CollectedAt, survey}
+	return survey, err
 }
 
 func identify(f etcdops.Facts, n controlplane.Node) controlplane.Identity {
@@ -104,12 +124,12 @@ func identify(f etcdops.Facts, n controlplane.Node) controlplane.Identity {
 // readFromEtcd returns the mirror pods of some programs on a node, and the cluster's config for the kubelet.
 func (b *Baselines) readFromEtcd(ctx context.Context, f etcdops.Facts, n controlplane.Node, programs []string) baseline.Elsewhere {
 	host, _ := f.NodeByName(n.Name)
-	registry := host.Platform.Traits().Registry
+	registry := f.Platform().Traits().Registry
 	certified, _ := n.FindCertifiedName()
 	podKey := func(name string) string {
 		return registry + "/pods/kube-system/" + name + "-" + cmp.Or(certified, n.KubeletFlags.Name, strings.ToLower(host.Host.Hostname))
 	}
-	query := mirrorpod.Query{Others: []string{registry + "/configmaps/kube-system/kubelet-config"}}
+	query := mirrorpod.Query{Others: []string{registry + "/configmaps/kube-system/kubelet-config", registry + "/configmaps/kube-system/kubeadm-config"}}
 	for _, name := range controlplane.StaticPods() {
 		query.Pods = append(query.Pods, podKey(name))
 	}
@@ -117,6 +137,9 @@ func (b *Baselines) readFromEtcd(ctx context.Context, f etcdops.Facts, n control
 	found := baseline.Elsewhere{Pods: map[string]baseline.MirrorPod{}}
 	for _, stored := range values[query.Others[0]] {
 		found.KubeletConfig = baseline.ParseKubeletConfig(stored)
+	}
+	for _, stored := range values[query.Others[1]] {
+		found.IssuingConfig = baseline.ParseIssuingConfig(stored)
 	}
 	for _, name := range programs {
 		var ledUntil time.Time

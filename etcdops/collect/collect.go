@@ -65,7 +65,7 @@ func NewCollector(cfg nodeops.Config, nodes []remote.Node, conns Conns) *Collect
 		closer: closerCache{access: access, byNode: map[string]closer{}},
 		usage:  usageMeter{access: access},
 
-		baselines: Baselines{access: access, mirrors: map[string]mirrorReading{}},
+		baselines: Baselines{access: access, mirrors: map[string]mirrorReading{}, surveys: map[string]takenSurvey{}},
 	}
 }
 

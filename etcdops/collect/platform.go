@@ -29,7 +29,7 @@ func (o probeOutput) fillPlatform(n *nodeops.NodeFacts) {
 	if text == nil {
 		return // the answer was cut off before
 	}
-	n.APIServer = apiServerByFiles(string(text))
+	n.APIServer, n.HasKubeadmPKI = apiServerByFiles(string(text)), strings.Contains(string(text), "has="+nodeops.KubeadmPeerCert+"\n")
 	said := script.Answer(text)
 	n.APIEtcd, n.APIEtcdIn = etcdconf.SplitList(remote.Clean(said["etcd_servers"])), remote.Clean(said["etcd_servers_in"])
 	n.KeyFile, n.KeyNames = remote.Clean(said["key_file"]), strings.Fields(remote.Clean(said["key_names"]))

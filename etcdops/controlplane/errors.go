@@ -9,15 +9,17 @@ import (
 func (n Node) ListErrors(program string) []string {
 	const most = 3
 	last := func(log []LogLine) []LogLine { return log[max(0, len(log)-most):] }
+	about := func(word string) []LogLine {
+		return last(slices.DeleteFunc(slices.Clone(n.Details.KubeletLog), func(l LogLine) bool { return !strings.Contains(l.Text, word) }))
+	}
 	var log []LogLine
 	switch attempt, _ := n.Attempt(program); program {
 	case Kubelet:
 		log = last(n.Details.KubeletLog)
-	case n.Runtime.Program():
-		log = last(n.Details.RuntimeLog)
+	case n.Runtime.Program(): // One that is up tells its errors to the kubelet.
+		log = slices.Concat(about("sandbox"), last(n.Details.RuntimeLog))
 	default:
-		about := slices.DeleteFunc(slices.Clone(n.Details.KubeletLog), func(l LogLine) bool { return !strings.Contains(l.Text, program) })
-		log = slices.Concat(last(about), last(attempt.Previous), last(attempt.Log))
+		log = slices.Concat(about(program), last(attempt.Previous), last(attempt.Log))
 	}
 	texts := make([]string, len(log))
 	for i, l := range log {

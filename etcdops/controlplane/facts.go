@@ -69,6 +69,9 @@ type Node struct {
 	HasCAKey bool `json:"has_ca_key,omitempty"`
 	// HasFrontProxyKey says the same of the front proxy's client certificate, which has its own CA.
 	HasFrontProxyKey bool `json:"has_front_proxy_key,omitempty"`
+	// IssuingConfig is the part of the cluster's kubeadm config that certificates are issued from. It is read from the
+	// member's data while no API server responds.
+	IssuingConfig string `json:"issuing_config,omitempty"`
 	// KubeletConfig is nil if /var/lib/kubelet/config.yaml does not exist.
 	KubeletConfig *KubeletConfig `json:"kubelet_config,omitempty"`
 	// KubeletFlags is zero unless the kubelet runs.
@@ -226,8 +229,12 @@ type Details struct {
 	RuntimeLog []LogLine `json:"runtime_log,omitempty"`
 	// WithoutImage lists the components whose image the runtime does not have.
 	WithoutImage []string `json:"without_image,omitempty"`
-	// OtherImages are the other versions that it has of those images.
+	// OtherImages is set only in the bundles and plans of earlier versions.
+	//
+	// Deprecated: use the node's Changes.
 	OtherImages []string `json:"other_images,omitempty"`
+	// SandboxImages are the pause images that the runtime has, if the kubelet fails to get one.
+	SandboxImages []string `json:"sandbox_images,omitempty"`
 	// EtcdDials are the failed connections from the node to the API server's --etcd-servers.
 	EtcdDials   []Reply  `json:"etcd_dials,omitempty"`
 	Balancers   []Unit   `json:"balancers,omitempty"`

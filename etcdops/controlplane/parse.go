@@ -144,8 +144,9 @@ func parseDetails(out []byte, kubelet Unit) (Details, error) {
 			d.Balancers = parseUnits(s.Lines)
 		case "no-image":
 			d.WithoutImage = append(d.WithoutImage, s.Arg)
-			for _, image := range s.Quoted {
-				d.OtherImages = append(d.OtherImages, clip(image))
+		case "sandbox-images":
+			for _, image := range s.Quoted[:min(len(s.Quoted), maxErrors)] {
+				d.SandboxImages = append(d.SandboxImages, clip(image))
 			}
 		case "negotiated":
 			d.CgroupNegotiated = true

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/novatui/novatui/etcdops"
@@ -22,7 +23,7 @@ func freeByRotatedLogs(c *etcdops.Cause, n nodeops.NodeFacts) {
 		return
 	}
 	effect := sideeffect.New(sideeffect.DeletedLogs, n.Node, "rotated-logs", "n", len(logs), "size", nodeops.SizeText(n.Room.RotatedBytes))
-	c.Act(action.Action{Kind: action.DeleteLogs, Args: logs, SideEffects: []sideeffect.Effect{effect}})
+	c.Act(action.Action{Kind: action.DeleteLogs, Args: logs, Old: strconv.FormatInt(n.Room.RotatedChanged, 10), SideEffects: []sideeffect.Effect{effect}})
 }
 
 // grantAccess gives a permission error the fix that hands etcd's user its data, or the credential that the error names.

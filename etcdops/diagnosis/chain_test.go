@@ -167,7 +167,7 @@ func TestOnlyALostNodeIsToBeDeleted(t *testing.T) {
 		f.Kubernetes.Nodes = slices.Grow(f.Kubernetes.Nodes, 2)[:2]
 		f.Kubernetes.Nodes[0].Name, f.Kubernetes.Nodes[0].At = "master-1", when
 		f.Kubernetes.Nodes[1].Name, f.Kubernetes.Nodes[1].At = "master-2", when.Add(-time.Hour)
-		said := msg.New("en").T("diagnosis.rec.with-note", "why", Diagnose(f).Threats, "note", "")
+		said := msg.New("en").T("diagnosis.rec.with-note", "why", Diagnose(f).Risks.ListWarnings(), "note", "")
 		if !strings.Contains(said, c.want) || strings.Contains(said, "master-2") != (c.want != "") || strings.Contains(said, "delete node master-2") != c.deletes {
 			t.Errorf("%s: %s", name, said)
 		}

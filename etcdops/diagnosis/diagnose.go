@@ -24,6 +24,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane/planecheck"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/risk"
 	"github.com/novatui/novatui/internal/text/nodepath"
 )
 
@@ -57,7 +58,7 @@ func writeVerdict(view clusterView, causes causeList, seats seatList, r etcdops.
 	f := view.facts
 	v := etcdops.Verdict{State: findClusterState(view, seats), Quorum: view.quorum, Members: seats.verdicts(), Causes: causes, Recommended: r}
 	v.Headline = writeHeadline(view, seats, v.State)
-	v.Threats = listThreats(view, causes, seats, absent)
+	v.Risks = listRisks(view, causes, seats, absent)
 	checkUninspected(f, view.data.replaced, &v)
 	leaveToOperator(f, &v)
 	v.Kubernetes.Data = findDataState(f, view.data, v)
@@ -68,7 +69,7 @@ func writeVerdict(view clusterView, causes causeList, seats seatList, r etcdops.
 		v.NoWritesSince = noWritesSince(f, view.quorum, seats)
 	}
 	planeAdviser{facts: f, seats: seats}.addControlPlane(&v)
-	v.Threats = append(v.Threats, describeSilentKubelets(view, v.Kubernetes)...)
+	v.Risks = append(v.Risks, describeSilentKubelets(view, v.Kubernetes)...)
 	if layout := f.Platform().Traits().Distro; layout != nil {
 		rewordForDistro(f, view.nodes, &v, layout)
 	}
@@ -82,6 +83,7 @@ func writeVerdict(view clusterView, causes causeList, seats seatList, r etcdops.
 		v.Second = describeRoot(view.nodes, v.Causes)
 	}
 	addStarVault(&v, f)
+	v.Risks = risk.Merge(v.Risks)
 	return v
 }
 

@@ -48,7 +48,7 @@ func checkInvariants(t *testing.T, name string, f etcdops.Facts) {
 		t.Fatalf("%s: %s\n%s", name, fmt.Sprintf(format, args...), describe(v))
 	}
 	r := v.Recommended
-	checkPrintable(t, append([]msg.Msg{v.Headline, r.Why}, v.Threats...)...)
+	checkPrintable(t, append([]msg.Msg{v.Headline, r.Why}, v.Risks.ListWarnings()...)...)
 	advice := map[string]string{"": p.S(r.Why)}
 	for _, node := range r.Nodes {
 		advice[node] = p.S(r.Why)

@@ -1,7 +1,6 @@
 package diagnosis
 
 import (
-	"net/netip"
 	"regexp"
 	"slices"
 	"strings"
@@ -83,27 +82,12 @@ func nodeCalled(nodes []nodeops.NodeFacts, aliases map[string][]string, m Other)
 		own := append([]string{n.Address, n.Host.Hostname}, aliases[n.Node]...)
 		own = append(own, hostsOf(append(n.Env.PeerURLs(), n.Env.ClientURLs()...))...)
 		for _, name := range append([]string{m.Name}, m.Hosts...) {
-			if slices.ContainsFunc(own, func(o string) bool { return sameMachine(o, name) }) {
+			if slices.ContainsFunc(own, func(o string) bool { return etcdops.IsSameMachine(o, name) }) {
 				return n.Node
 			}
 		}
 	}
 	return ""
-}
-
-// sameMachine compares two names or addresses. A loopback address is that of every machine,
-// and a name without its domain stands for the whole one.
-func sameMachine(a, b string) bool {
-	x, errX := netip.ParseAddr(a)
-	y, errY := netip.ParseAddr(b)
-	if errX == nil || errY == nil {
-		return errX == nil && errY == nil && x.Unmap() == y.Unmap() && !x.IsLoopback() && !x.IsUnspecified()
-	}
-	a, b = strings.ToLower(strings.TrimSuffix(a, ".")), strings.ToLower(strings.TrimSuffix(b, "."))
-	if a == "" || b == "" || a == "localhost" {
-		return false
-	}
-	return a == b || strings.HasPrefix(a, b+".") || strings.HasPrefix(b, a+".")
 }
 
 // hostsOf are the hosts of some URLs, each once.
@@ -147,7 +131,7 @@ func inLogs(f etcdops.Facts, aliases map[string][]string, known []Other) []Other
 			o := Other{Hosts: hosts[id], From: FromLog, Node: n.Node}
 			again := func(k Other) bool {
 				return slices.ContainsFunc(k.Hosts, func(h string) bool {
-					return slices.ContainsFunc(o.Hosts, func(p string) bool { return sameMachine(h, p) })
+					return slices.ContainsFunc(o.Hosts, func(p string) bool { return etcdops.IsSameMachine(h, p) })
 				})
 			}
 			if len(o.Hosts) > 0 && nodeCalled(f.Nodes, aliases, o) == "" && !slices.ContainsFunc(slices.Concat(known, found), again) {
@@ -201,7 +185,7 @@ const FromServer = "server"
 func Behind(n nodeops.NodeFacts) (Other, bool) {
 	hosts := hostsOf(n.Env.PeerURLs())
 	for _, own := range append([]string{n.Host.Hostname}, hosts...) {
-		if sameMachine(own, n.Address) {
+		if etcdops.IsSameMachine(own, n.Address) {
 			return Other{}, false
 		}
 	}

@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -96,7 +97,7 @@ func TestThreatsNameThePlatformsClient(t *testing.T) {
 		f.Config.Platform = platform
 		f.Kubernetes.Requests = []etcdops.CertificateRequest{{Name: "csr-x7", By: "system:bootstrap:abc"}}
 		for _, lang := range []string{"en", "ru"} {
-			threats := Diagnose(f).Threats
+			threats := Diagnose(f).Risks.ListWarnings()
 			if !slices.ContainsFunc(threats, func(m msg.Msg) bool { return strings.Contains(msg.New(lang).S(m), want) }) {
 				t.Errorf("%s, %s: %v do not say %q", platform, lang, threats, want)
 			}
@@ -117,25 +118,25 @@ func TestThreatsOnAHealthyCluster(t *testing.T) {
 	}
 	v := Diagnose(f)
 	var said []string
-	for _, m := range v.Threats {
+	for _, m := range v.Risks.ListWarnings() {
 		said = append(said, msg.New("en").S(m))
 	}
 	all := strings.Join(said, "\n")
 	if len(said) != 5 || !strings.Contains(all, "others still do: w2.") || !strings.Contains(all, "approve csr-x7") || !strings.Contains(all, "master-2 is 97% full") || !strings.Contains(all, "93% of its quota") || !strings.Contains(all, "expires on 2026-11-05") {
 		t.Errorf("got:\n%s", all)
 	}
-	for range 1000 {
-		f.Kubernetes.Requests = append(f.Kubernetes.Requests, f.Kubernetes.Requests[0])
+	for i := range 1000 {
+		f.Kubernetes.Requests = append(f.Kubernetes.Requests, etcdops.CertificateRequest{Name: fmt.Sprint("csr-", i), By: "system:bootstrap:abc"})
 	}
-	if got := Diagnose(f).Threats; len(got) != 13 || got[11].Args["n"] != 993 {
+	if got := Diagnose(f).Risks.ListWarnings(); len(got) != 13 || got[11].Args["n"] != 993 {
 		t.Errorf("1001 requests are %d lines", len(got))
 	}
 	f = cluster(3)
 	f.Nodes[0].Versions.Etcd, f.Nodes[1].Versions.Etcd = "3.5.2", "3.5.3"
-	if got := Diagnose(f).Threats; len(got) != 1 || !strings.Contains(msg.New("en").S(got[0]), "master-1 runs etcd 3.5.2") {
+	if got := Diagnose(f).Risks.ListWarnings(); len(got) != 1 || !strings.Contains(msg.New("en").S(got[0]), "master-1 runs etcd 3.5.2") {
 		t.Errorf("of a release that lets data part: %v", got)
 	}
-	if got := Diagnose(cluster(3)).Threats; len(got) != 0 {
+	if got := Diagnose(cluster(3)).Risks.ListWarnings(); len(got) != 0 {
 		t.Errorf("a sound cluster is threatened by %v", got)
 	}
 }
@@ -243,7 +244,7 @@ func TestSilentKubeletGetsTimeAfterARestart(t *testing.T) {
 	f.Kubernetes.Nodes = []etcdops.Heartbeat{{Name: "w1", At: when}, {Name: f.Nodes[0].Node, At: when.Add(-time.Minute)}}
 	for seconds, want := range map[int64]string{20: "threat.node-silent-restarted", 600: "threat.node-silent"} {
 		f.Nodes[0].Service.SinceSeconds = seconds
-		if threats := Diagnose(f).Threats; !slices.ContainsFunc(threats, func(m msg.Msg) bool { return m.ID == want }) {
+		if threats := Diagnose(f).Risks.ListWarnings(); !slices.ContainsFunc(threats, func(m msg.Msg) bool { return m.ID == want }) {
 			t.Errorf("%ds after the start: %v, want %s", seconds, threats, want)
 		}
 	}

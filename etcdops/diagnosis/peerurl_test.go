@@ -39,7 +39,7 @@ func TestOtherPeerURL(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			check(t, c.verdictCase)
 			v, en := Diagnose(c.facts()), msg.New("en")
-			if warned := slices.ContainsFunc(v.Threats, func(m msg.Msg) bool { return m.ID == "threat.peer-url" }); warned != c.threat {
+			if warned := slices.ContainsFunc(v.Risks.ListWarnings(), func(m msg.Msg) bool { return m.ID == "threat.peer-url" }); warned != c.threat {
 				t.Errorf("said as what will hurt: %t, want %t", warned, c.threat)
 			}
 			var do []string

@@ -147,7 +147,10 @@ func rewordForDistro(f etcdops.Facts, nodes nodeList, v *etcdops.Verdict, layout
 	for i, c := range v.Causes {
 		v.Causes[i].Do = reword(c.Do, c.Node)
 	}
-	v.Threats = append(reword(v.Threats, ""), listDistroThreats(f, nodes)...)
+	for i, r := range v.Risks { // novatui changes nothing there.
+		v.Risks[i].Text, v.Risks[i].Fix = reword([]msg.Msg{r.Text}, "")[0], ""
+	}
+	v.Risks = append(v.Risks, listDistroRisks(f, nodes)...)
 	v.Recommended.Why = reword([]msg.Msg{v.Recommended.Why}, "")[0]
 }
 

@@ -168,12 +168,7 @@ func (ch repairChooser) withoutQuorum(sources *sourceChooser) etcdops.Recommenda
 	case up+down >= needed && down > 0:
 		return ch.restartForQuorum()
 	case up+down+fix >= needed && fix > 0:
-		if moved := ch.listMoved(); up+down+fix-len(moved) < needed {
-			if r, ok := ch.rebuiltMoved(moved); ok {
-				return r
-			}
-		}
-		return ch.fixThenRestart(curable, "fix-majority")
+		return ch.cureForQuorum(curable, up+down+fix-needed)
 	case len(voters.with(unseen)) > 0:
 		return hostsFirst(ch.facts, "host-first", ch.seats.listWith(unseen))
 	case len(voters.with(elsewhere)) > 0:
@@ -182,6 +177,28 @@ func (ch repairChooser) withoutQuorum(sources *sourceChooser) etcdops.Recommenda
 		return ch.describeFailing(ch.seats.listWith(failing))
 	}
 	return ch.oldMajorityGone(sources)
+}
+
+// cureForQuorum recommends how the curable members come back. With all of them, spare more would be up than the quorum needs.
+func (ch repairChooser) cureForQuorum(curable []string, spare int) etcdops.Recommendation {
+	if moved := ch.listMoved(); len(moved) > spare {
+		if r, ok := ch.rebuiltMoved(moved); ok {
+			return r
+		}
+	}
+	if r, ok := ch.joinForQuorum(curable); ok {
+		return r
+	}
+	return ch.fixThenRestart(curable, "fix-majority")
+}
+
+// joinForQuorum recommends new files for a member that has its data, if another node has what they are made from.
+func (ch repairChooser) joinForQuorum(curable []string) (etcdops.Recommendation, bool) {
+	node, isLost := lists.Find(curable, func(node string) bool {
+		n, _ := ch.facts.NodeByName(node)
+		return lacksKubernetesDir(ch.facts, node) && n.HasLog()
+	})
+	return act(nodeops.ProcedureJoin, []string{node}, "join-for-quorum"), isLost && len(ch.facts.ListPeersWithoutQuorum(ch.quorum)) > 0
 }
 
 // reachFirst advises on members that run, and may have a quorum that could not be seen. Even a restart could end it.

@@ -61,7 +61,7 @@ func TestNoWaitWithoutAnEnd(t *testing.T) {
 // TestLearnerIsNoVoter: nobody takes a member that does not vote yet for one more that may fail.
 func TestLearnerIsNoVoter(t *testing.T) {
 	v := Diagnose(brokenBy(3, func(f *etcdops.Facts) { learning(f, 5, 100) })())
-	if said := describe(v); strings.Contains(said, "All 3 members") || !strings.Contains(said, "Still a learner: etcd3") || len(v.Threats) > 0 {
-		t.Errorf("%v\n%s", v.Threats, said)
+	if said := describe(v); strings.Contains(said, "All 3 members") || !strings.Contains(said, "Still a learner: etcd3") || len(v.Risks) > 0 {
+		t.Errorf("%v\n%s", v.Risks.ListWarnings(), said)
 	}
 }

@@ -23,7 +23,7 @@ type planeAdviser struct {
 // the recommendation, where etcd needs nothing or cannot be repaired before them.
 func (p planeAdviser) addControlPlane(v *etcdops.Verdict) {
 	result := planecheck.Check(p.facts, *v, Strangers(p.facts)...)
-	v.Kubernetes, v.Threats = result.Kubernetes, append(v.Threats, result.Threats...)
+	v.Kubernetes, v.Risks = result.Kubernetes, append(v.Risks, result.Risks...)
 	addManifestActions(v, result)
 	plane := result.Causes
 	guardPlaneFixes(p.facts, v.Quorum, p.seats, plane)

@@ -7,6 +7,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/diagnosis/fixeffect"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/risk"
 )
 
 // isOnlyMember reports whether the cluster has one member. A node that was named alone may be one of several.
@@ -63,25 +64,25 @@ func leaveToOperator(f etcdops.Facts, v *etcdops.Verdict) {
 			}
 		}
 	}
-	v.Threats = append(leftWithOperators(f), v.Threats...)
+	v.Risks = append(leftWithOperators(f), v.Risks...)
 }
 
 // leftWithOperators is what somebody has begun and not ended.
-func leftWithOperators(f etcdops.Facts) []msg.Msg {
-	var list []msg.Msg
+func leftWithOperators(f etcdops.Facts) risk.List {
+	var list risk.List
 	o := f.Kubernetes.Operators
 	if o.GuardOff {
-		list = append(list, o.GuardLeftOff())
+		list = append(list, risk.New(risk.OperatorOff, o.GuardLeftOff()))
 	}
 	if o.DefragPaused {
-		list = append(list, msg.M("threat.defrag-paused", "line", nodeops.OpenShift{}.ResumeDefrag().Summary))
+		list = append(list, risk.New(risk.OperatorOff, msg.M("threat.defrag-paused", "line", nodeops.OpenShift{}.ResumeDefrag().Summary)))
 	}
 	if len(o.Encryption.Pending) > 0 {
-		list = append(list, msg.M("threat.encrypting", "servers", o.Encryption.Pending))
+		list = append(list, risk.New(risk.InProgress, msg.M("threat.encrypting", "servers", o.Encryption.Pending)))
 	}
 	for _, n := range f.Nodes {
 		if n.OpenShift.RestorePod {
-			list = append(list, msg.M("threat.restore-pod", "node", n.Node))
+			list = append(list, risk.New(risk.RestorePod, msg.M("threat.restore-pod", "node", n.Node), n.Node))
 		}
 	}
 	return list

@@ -2,7 +2,6 @@ package diagnosis
 
 import (
 	"cmp"
-	"net/netip"
 	"slices"
 	"strings"
 
@@ -181,12 +180,7 @@ func isNotNeeded(f etcdops.Facts, nodes nodeList, quorum etcdops.Quorum, c *node
 // API server uses an external one.
 func needsNoMember(c *nodeCase) bool {
 	n := c.facts
-	isOwn := func(host string) bool {
-		address, err := netip.ParseAddr(host)
-		return host == "localhost" || err == nil && address.IsLoopback() || sameMachine(host, n.Address) || sameMachine(host, n.Host.Hostname) ||
-			slices.ContainsFunc(n.Host.Addresses, func(a nodeops.AddressFacts) bool { return a.IP == host })
-	}
-	usesExternal := n.Bare() && len(n.APIEtcd) > 0 && !slices.ContainsFunc(hostsOf(n.APIEtcd), isOwn)
+	usesExternal := n.Bare() && etcdops.UsesExternalEtcd(n)
 	return !c.listed && (n.Distro.NeedsNoMember() || usesExternal)
 }
 

@@ -61,6 +61,8 @@ type NodeFacts struct {
 	Platform Platform `json:"platform,omitempty"`
 	// APIServer is how the node runs the Kubernetes API server, detected from its files; empty if unknown.
 	APIServer APIServer `json:"api_server,omitempty"`
+	// HasKubeadmPKI says that the node has the certificate which kubeadm issues for a member.
+	HasKubeadmPKI bool `json:"has_kubeadm_pki,omitempty"`
 	// API is the state of the API server if it is a static pod, however etcd is run.
 	API ServiceFacts `json:"api,omitzero"`
 	// Plane lists the moved and duplicate manifests of the API server and the Watchers.

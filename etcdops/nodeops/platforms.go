@@ -152,9 +152,12 @@ func (p Platform) Foreign() bool { return p.Traits().driver == nil }
 // Diagnosed reports whether novatui can read etcd's config and state on the platform.
 func (p Platform) Diagnosed() bool { return !p.Foreign() || p.Traits().Distro != nil }
 
+// KubeadmPeerCert marks a node on which kubeadm has set up a member, whatever has become of its manifest.
+const KubeadmPeerCert = "/etc/kubernetes/pki/etcd/peer.crt"
+
 // ListMarkerFiles returns the marker files of all platforms, which the probe checks for.
 func ListMarkerFiles() []string {
-	var files []string
+	files := []string{KubeadmPeerCert}
 	for _, p := range Platforms {
 		files = append(files, p.Signs...)
 	}

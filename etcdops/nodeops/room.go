@@ -46,7 +46,9 @@ type RoomFacts struct {
 	// RotatedLogs are the largest files below /var/log that nothing writes any more, with RotatedBytes together.
 	RotatedLogs  []string `json:"rotated_logs,omitempty"`
 	RotatedBytes int64    `json:"rotated_bytes,omitempty"`
-	Error        string   `json:"error,omitempty"`
+	// RotatedChanged is the last change of any of them, in Unix seconds of the node.
+	RotatedChanged int64  `json:"rotated_changed,omitempty"`
+	Error          string `json:"error,omitempty"`
 }
 
 // UseKind classifies a file or directory that takes up space, judging by its path.
@@ -159,7 +161,9 @@ func ParseRoom(out []byte, root string, own ...string) RoomFacts {
 		case "journal_old":
 			r.OldJournalBytes = int64(ParseFloatOr(value, 0))
 		case "rotated":
-			size, file, _ := strings.Cut(value, " ")
+			size, rest, _ := strings.Cut(value, " ")
+			changed, file, _ := strings.Cut(rest, " ")
+			r.RotatedChanged = max(r.RotatedChanged, int64(ParseFloatOr(changed, 0)))
 			r.RotatedLogs, r.RotatedBytes = append(r.RotatedLogs, file), r.RotatedBytes+int64(ParseFloatOr(size, 0))
 		case "deleted":
 			r.Uses = append(r.Uses, UseFacts{Kind: UseDeleted, Bytes: int64(ParseFloatOr(value, 0))})

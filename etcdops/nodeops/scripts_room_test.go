@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/novatui/novatui/test/testkit"
 )
 
 // TestSpaceUsed on a real small file system: it names what is large, and not etcd's own
@@ -79,6 +81,50 @@ func TestSpaceUsed(t *testing.T) {
 		if out, errOut, status := runScript(shell, "", "space-used.sh", disk+"/var", disk+"/var/lib/etcd", "5", "10"); status != 0 || out != "" {
 			t.Errorf("%v: a node that is a folder there tells of the disk of its machine: status %d, %s%s", shell, status, out, errOut)
 		}
+	}
+}
+
+func TestOnlyRotatedLogsAreDeleted(t *testing.T) {
+	rotated := []string{"app.log-20270109", "b c.log.2.gz", "gone.log.2027-01-08.zst", "messages.1", "pods/a/0.log.20270109-101500"}
+	kept := []string{
+		"app.log", "pods/a/0.log", "app-20270110.log", "today.log.20270110", "open.log.1", "snapshot.db", "snapshot.db.gz", "snapshot.db.1",
+		"snapshot.1", "backup-20270109.tar.gz", "audit/kube.log.1", "etcd.log.1", "auth.log.1", "secure.1", "api.log.1", "a.log.1\nb.log.1",
+	}
+	for _, shell := range shells(t) {
+		disk := t.TempDir()
+		mountTmpfs(t, disk, "100m")
+		logs := disk + "/var/log/"
+		for _, name := range slices.Concat(rotated, kept) {
+			testkit.Must(t, os.MkdirAll(filepath.Dir(logs+name), 0o700))
+			write(t, logs+name, strings.Repeat("x", 2<<20))
+		}
+		testkit.Must(t, os.MkdirAll(disk+"/etc/kubernetes/manifests", 0o700))
+		write(t, disk+"/etc/kubernetes/manifests/kube-apiserver.yaml", "    - --audit-log-path=/var/log/api.log\n")
+		held, err := os.Open(logs + "open.log.1")
+		testkit.Must(t, err)
+		out, _, _ := runScript(shell, "", "space-used.sh", disk, disk+"/var", "0", "1")
+		r := ParseRoom([]byte(out), "")
+		if got := strings.ReplaceAll(strings.Join(slices.Sorted(slices.Values(r.RotatedLogs)), "|"), logs, ""); got != strings.Join(rotated, "|") {
+			t.Errorf("%v: got %s\n%s", shell, got, out)
+		}
+		deletes := func(changed int64, files ...string) bool {
+			_, _, status := runScript(shell, "", "fix-logs.sh", append([]string{disk, fmt.Sprint(changed)}, files...)...)
+			return status == 0
+		}
+		if deletes(r.RotatedChanged-1, r.RotatedLogs...) || deletes(r.RotatedChanged+60, logs+"messages.1", logs+"open.log.1") {
+			t.Errorf("%v: a file was deleted that has changed since the plan, or is open", shell)
+		}
+		for _, what := range []string{"deletion", "repetition"} {
+			if !deletes(r.RotatedChanged, r.RotatedLogs...) {
+				t.Errorf("%v: the %s was refused", shell, what)
+			}
+		}
+		for _, name := range slices.Concat(rotated, kept) {
+			if _, err := os.Stat(logs + name); (err == nil) != slices.Contains(kept, name) {
+				t.Errorf("%v: %q: %v", shell, name, err)
+			}
+		}
+		testkit.Must(t, held.Close())
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
 )
@@ -82,29 +83,55 @@ func find(o FindOptions) (path string, here bool, err error) {
 	return path, false, err
 }
 
-// findInFolder looks in the configuration folder.
-func findInFolder(o FindOptions) (string, error) {
-	dir, err := clustersDir(o.ConfigHome)
+// ListFiles returns the cluster files in the configuration folder, by their names. The error is a *FindError.
+func ListFiles(configHome string) ([]string, error) {
+	dir, err := clustersDir(configHome)
 	if err != nil {
 		// Without a home there is one place less to look in.
-		return "", notFound("~/.config/novatui/clusters")
+		return nil, notFound("~/.config/novatui/clusters")
 	}
 	var files []string
 	for _, pattern := range []string{"*.yaml", "*.yml"} {
-		found, err := filepath.Glob(filepath.Join(escape(dir), pattern))
-		if err != nil {
-			return "", notFound(dir)
-		}
+		found, _ := filepath.Glob(filepath.Join(escape(dir), pattern)) // The pattern is escaped.
 		files = append(files, slices.DeleteFunc(found, func(f string) bool { return !exists(f) })...)
 	}
-	slices.Sort(files)
-	switch len(files) {
-	case 0:
-		return "", notFound(dir)
-	case 1:
-		return files[0], nil
+	if slices.Sort(files); len(files) == 0 {
+		return nil, notFound(dir)
 	}
-	return "", &FindError{Files: files, cause: ErrSeveral, Text: msg.M("inventory.several", "files", shownAll(files))}
+	return files, nil
+}
+
+// findInFolder looks in the configuration folder.
+func findInFolder(o FindOptions) (string, error) {
+	files, err := ListFiles(o.ConfigHome)
+	if err != nil {
+		return "", err
+	}
+	return chooseOnly(files)
+}
+
+func chooseOnly(files []string) (string, error) {
+	if len(files) > 1 {
+		return "", &FindError{Files: files, cause: ErrSeveral, Text: msg.M("inventory.several", "files", shownAll(files))}
+	}
+	return files[0], nil
+}
+
+// Resolve returns the file that the value of --cluster means: that file if it exists, or else the one in the configuration
+// folder that has that name, or whose cluster has. The error is a *FindError, for a name that several have.
+func Resolve(given, configHome string) (string, error) {
+	if info, err := os.Stat(given); err == nil && !info.IsDir() || strings.ContainsRune(given, filepath.Separator) {
+		return given, nil
+	}
+	files, _ := ListFiles(configHome) // Load says that the given file is missing.
+	files = slices.DeleteFunc(files, func(file string) bool {
+		c, _, err := Load(file)
+		return filepath.Base(file) != given && (err != nil || c.Name != given)
+	})
+	if len(files) == 0 {
+		return given, nil
+	}
+	return chooseOnly(files)
 }
 
 func notFound(dir string) error {

@@ -346,7 +346,7 @@ func TestPercentInControlPath(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	if err := os.WriteFile(s.path("ssh_config"), []byte("Host *\n  ControlPath "+dir+"/100%%-%p\n  ControlPersist 1\n"), 0o600); err != nil {
+	if err := os.WriteFile(s.path("ssh_config"), []byte("Host *\n  ControlPath "+dir+"/100%%-%p\n  ControlPersist 20\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	o, n := overSSH(), s.node()

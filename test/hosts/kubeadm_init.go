@@ -40,9 +40,10 @@ ExecStart=/usr/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS $KUBELE
 `
 
 // Swap belongs to the kernel, which is this machine's. A node has a /proc/swaps of its own, bound
-// to /run/swaps, and a swapoff that only empties that table.
+// to /run/swaps, and a swapon and a swapoff that only edit that table.
 const (
 	swapoff  = "#!/bin/sh\nprintf 'Filename\\tType\\tSize\\tUsed\\tPriority\\n' >/run/swaps\n"
+	swapon   = "#!/bin/sh\necho \"$1 file 4092 0 -2\" >>/run/swaps\n"
 	hideSwap = "[Service]\nExecStart=/usr/sbin/swapoff\nExecStart=/usr/bin/mount --bind /run/swaps /proc/swaps\n"
 )
 
@@ -57,6 +58,7 @@ func layBlankNode(l *layer, n *node, o Options) {
 	l.write("/etc/systemd/system/kubelet.service.d/10-kubeadm.conf", kubeadmDropIn, 0o644)
 	l.write("/etc/systemd/system/prepare-node.service.d/swap.conf", hideSwap, 0o644)
 	l.write("/usr/sbin/swapoff", swapoff, 0o755)
+	l.write("/usr/sbin/swapon", swapon, 0o755)
 	l.write("/etc/cni/net.d/10-pods.conflist", loopbackNetwork, 0o644)
 }
 

@@ -66,6 +66,20 @@ func startCluster(t testing.TB, place, nodes int) *cluster {
 	return c
 }
 
+// replace boots the seeded cluster again, in the place of this one.
+func (c *cluster) replace(place int) error {
+	nodes := len(c.Nodes())
+	if err := c.Down(); err != nil {
+		return err
+	}
+	fresh, err := kit.StartKubeadm(c.ctx, place, nodes, seed)
+	if err != nil {
+		return err
+	}
+	c.Kubeadm = fresh
+	return errors.Join(c.onNodes(nil, "systemctl start prepare-node containerd"), c.issueSpareLogin())
+}
+
 // openRecord returns where screens and commands are written: a file in $SCREENS, or else the log of the test if it fails.
 func openRecord(t testing.TB) io.Writer {
 	dir := os.Getenv("SCREENS")

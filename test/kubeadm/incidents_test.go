@@ -5,7 +5,6 @@ package kubeadm_test
 import (
 	"encoding/json"
 	"errors"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -99,29 +98,11 @@ func TestLastMemberIsRescued(t *testing.T) {
 	c.perform(until(hasAllWritten, node3))
 }
 
-// The first node's database is intact, but behind its raft snapshot. The others have lost pages, and there is no backup.
+// There is no backup.
 func TestPowerCutThatDamagesAllMembersLosesNoWrite(t *testing.T) {
 	labtest.OnlyFull(t)
 	c := startCluster(t, kit.Places()[0], 3)
-	const lastSnapshot = `ls /var/lib/etcd/member/snap | grep '\.snap$' | tail -n 1`
-	c.perform((*cluster).startKubelets, waitUntilWorking,
-		on(`edit etcd 's/--snapshot-count=10000/--snapshot-count=3/'`, node1), logged("etcd", "snapshot-count=3", node1), waitUntilWorking)
-	c.must(c.PowerCut(node1))
-	stale, err := os.ReadFile(c.Path(node1, databasePath))
-	c.must(errors.Join(err, c.Boot(c.ctx, node1)))
-	c.perform(waitUntilWorking, on(lastSnapshot+" >/root/snapshot", node1))
-	c.perform(writeSome...)
-	c.perform(until(`[ "$(`+lastSnapshot+`)" != "$(cat /root/snapshot)" ]`, node1))
-	loseWrites := func(c *cluster) error {
-		err := os.WriteFile(c.Path(node1, databasePath), stale, 0o600)
-		for _, node := range []string{node2, node3} {
-			content, readErr := os.ReadFile(c.Path(node, databasePath))
-			clear(content[min(len(content), 8*4096):min(len(content), 136*4096)])
-			err = errors.Join(err, readErr, os.WriteFile(c.Path(node, databasePath), content, 0o600))
-		}
-		return err
-	}
-	c.perform(powerCut(loseWrites), exited("etcd"))
+	c.perform((*cluster).startKubelets, waitUntilWorking, damageAllMembers, exited("etcd"))
 	c.requireOutput(repairCommand, "Repaired: etcd is healthy, and Kubernetes works")
 	c.perform(until(hasAllWritten, node1))
 }

@@ -52,6 +52,35 @@ func TestJoinOfAReinstalledNodeIsResumed(t *testing.T) {
 	c.requireOutput(repairCommand, "etcd is healthy, and Kubernetes works")
 }
 
+// The first run is killed before it starts the member, and rolled back. The second is killed in each of its steps.
+func TestJoinWithoutQuorumIsRolledBackAndResumed(t *testing.T) {
+	labtest.OnlyFull(t)
+	c := startCluster(t, kit.Places()[0], 3)
+	c.perform((*cluster).startKubelets, waitUntilWorking)
+	c.perform(retireTwoNodes...)
+	kill := func(line string, passed map[string]bool) (string, error) {
+		return killAtNewKind(c.Operate(c.ctx, "bash", "-c", fmt.Sprintf("exec %s/%s -o json", binDir, line)), passed)
+	}
+	before := c.readAllFiles()[node2]
+	passed := map[string]bool{"join-check": true, "copy-images": true, "join-prepare": true, "kubelet-off": true, "join-files": true}
+	if kind, err := kill(joinCommand+node2, passed); kind != "join-kubelet" {
+		t.Fatalf("killed in %q: %v", kind, err)
+	}
+	c.requireOutput(`novatui rollback "$(ls state/novatui/runs)" --confirm=`+hosts.ClusterName, "")
+	if changed := listChangedFiles(before, c.readAllFiles()[node2]); len(changed) > 0 {
+		t.Errorf("after the rollback there are other files than before the run: %s", changed)
+	}
+	killed := map[string]bool{}
+	for line := joinCommand + node2; ; line = "novatui resume --confirm=" + hosts.ClusterName {
+		kind, err := kill(line, killed)
+		if c.note("killed in %q", kind); kind == "" {
+			c.must(err)
+			break
+		}
+	}
+	c.perform(until("kubectl get namespace shop", node1, node2), findNoPrivateKey)
+}
+
 func TestJoinIsRolledBackAndKeepsTheMember(t *testing.T) {
 	labtest.OnlyFull(t)
 	c := startCluster(t, kit.Places()[0], 3)

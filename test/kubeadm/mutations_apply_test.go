@@ -4,6 +4,7 @@ package kubeadm_test
 
 import (
 	"archive/tar"
+	"cmp"
 	"crypto/x509/pkix"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"net/http"
 	"net/netip"
 	"os"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -61,7 +63,8 @@ func startMutator(c *cluster, place int) *mutator {
 }
 
 func (c *cluster) readFiles(node string) (nodeFiles, error) {
-	out, err := c.shell(node, "tar -cPh --hard-dereference "+kubernetesDir+" "+kubeletConfig+" /var/lib/kubelet/pki")
+	paths := []string{kubernetesDir, kubeletConfig, "/var/lib/kubelet/pki", kubeletFlags, "/etc/default/kubelet", "/etc/systemd/system/*.service.d", containerdConfig}
+	out, err := c.shell(node, "tar -cPh --hard-dereference --ignore-failed-read "+strings.Join(paths, " ")+" 2>/dev/null")
 	files, archive := nodeFiles{}, tar.NewReader(strings.NewReader(out))
 	for err == nil {
 		var header *tar.Header
@@ -110,15 +113,7 @@ func (m *mutator) startKubernetes() error {
 
 // reboot replaces the cluster with the saved one.
 func (m *mutator) reboot() error {
-	if err := m.Down(); err != nil {
-		return err
-	}
-	fresh, err := kit.StartKubeadm(m.ctx, m.place, len(m.files), seed)
-	if err != nil {
-		return err
-	}
-	m.Kubeadm = fresh
-	if err := errors.Join(m.onNodes(nil, "systemctl start prepare-node containerd"), m.issueSpareLogin()); err != nil {
+	if err := m.replace(m.place); err != nil {
 		return err
 	}
 	return m.startKubernetes()
@@ -156,7 +151,7 @@ const restartScript = `remove_pods() {
 systemctl stop kubelet
 %[1]s
 [ -z '%[2]s' ] || %[3]s '%[2]s'
-systemctl start kubelet`
+systemctl start kubelet || true`
 
 // restart runs a script on each node of the plan, and restarts the components that the plan has for it.
 func (m *mutator) restart(plan map[string][]component, script string, end ending) error {
@@ -166,7 +161,7 @@ func (m *mutator) restart(plan map[string][]component, script string, end ending
 		}
 		var pods []string
 		for _, c := range plan[node] {
-			if c != kubeletUnit {
+			if slices.Contains(staticPods, c) {
 				pods = append(pods, string(c))
 			}
 		}
@@ -194,14 +189,26 @@ func (m *mutator) apply(mu mutation) error {
 			return err
 		}
 	}
-	change, end := "cat "+judgeDir+"mutated >"+f.file, killContainers
+	change, end := cmp.Or(f.script, "mkdir -p "+path.Dir(f.file)+"; cat "+judgeDir+"mutated >"+f.file), killContainers
 	if f.kind == fileRemoved {
 		change = "rm " + f.file
 	}
 	if strings.HasPrefix(f.file, manifestDir) {
 		end = removePods // Without an API server, a new kubelet would leave the pod of the old manifest.
 	}
-	return m.restart(plan, fmt.Sprintf("tar -cPf %skept.tar %[2]s $(readlink -f %[2]s)\n%s", judgeDir, f.file, change), end)
+	keep := fmt.Sprintf("tar -cPf %skept.tar --ignore-failed-read %[2]s $(readlink -m %[2]s)\n", judgeDir, f.file)
+	return m.restart(plan, keep+reloadUnits(f, change), end)
+}
+
+// reloadUnits returns a change together with what makes a unit meet it. The runtime's config shows only in new pods.
+func reloadUnits(f fault, change string) string {
+	switch {
+	case slices.Contains(f.readers, runtimeUnit):
+		return "crictl rmp -fa >/dev/null || true\n" + change + "\nsystemctl daemon-reload; systemctl restart containerd || true"
+	case strings.HasPrefix(f.file, kubeletDropIns):
+		return change + "\nsystemctl daemon-reload"
+	}
+	return change
 }
 
 // checkSettled returns nil if the cluster is healthy, or if a start has failed on every mutated node and the others have taken over.
@@ -234,7 +241,7 @@ func (m *mutator) undo(mu mutation) error {
 	for _, node := range mu.nodes {
 		plan[node] = m.listAffected(node, slices.Concat(mu.first().readers, m.listStopped(node)))
 	}
-	if err := m.restart(plan, "tar -xPf "+judgeDir+"kept.tar", removePods); err != nil {
+	if err := m.restart(plan, reloadUnits(mu.first(), "rm -f "+mu.first().file+"; tar -xPf "+judgeDir+"kept.tar"), removePods); err != nil {
 		return err
 	}
 	healthy := func() error { return m.poll().err() }

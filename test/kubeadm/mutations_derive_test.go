@@ -19,7 +19,7 @@ const (
 	kubeletConfig = "/var/lib/kubelet/config.yaml"
 )
 
-// component is a static pod or the kubelet.
+// component is a static pod, the kubelet or the runtime.
 type component string
 
 const (
@@ -28,6 +28,7 @@ const (
 	controllerPod component = "kube-controller-manager"
 	schedulerPod  component = "kube-scheduler"
 	kubeletUnit   component = "kubelet"
+	runtimeUnit   component = "containerd"
 )
 
 // kubeconfigReaders has the components that read each kubeconfig.
@@ -62,6 +63,8 @@ type fault struct {
 	// subject tells the faults of a kind apart, and is the same on every node.
 	subject       string
 	file, content string
+	// script makes the change, if that is not to write content.
+	script string
 	// change describes it for a person.
 	change  string
 	readers []component
@@ -211,12 +214,12 @@ func (m mutation) first() fault { return m.faults[m.nodes[0]] }
 
 // drawMutations returns every mutation of the faults that all nodes have, in the order of a seed. The kinds take turns,
 // and a fault comes again, on other nodes, only after all others of its kind.
-func drawMutations(faults map[string][]fault, seed uint64) (drawn []mutation) {
+func drawMutations(faults map[string][]fault, kinds []faultKind, seed uint64) (drawn []mutation) {
 	random := rand.New(rand.NewPCG(seed, 0))
 	nodes := slices.Sorted(maps.Keys(faults))
-	queues := make([][]mutation, len(faultKinds))
+	queues := make([][]mutation, len(kinds))
 	total := 0
-	for i, kind := range faultKinds {
+	for i, kind := range kinds {
 		queues[i] = shuffleKind(faults, nodes, kind, random)
 		total += len(queues[i])
 	}

@@ -66,7 +66,7 @@ func TestDrawMutations(t *testing.T) {
 	faults := deriveFaults(sampleFiles, "192.0.2.250")
 	draw := func(seed uint64) (names []string, firstKinds map[faultKind]bool) {
 		firstKinds = map[faultKind]bool{}
-		for i, m := range drawMutations(map[string][]fault{"a": faults, "b": faults, "c": faults}, seed) {
+		for i, m := range drawMutations(map[string][]fault{"a": faults, "b": faults, "c": faults}, faultKinds, seed) {
 			_, name, _ := strings.Cut(m.name, "-")
 			if names = append(names, name); i < len(faultKinds) {
 				firstKinds[m.first().kind] = true

@@ -37,7 +37,7 @@ func TestPairsOfMutations(t *testing.T) {
 	place := kit.Places()[0]
 	m := startMutator(startCluster(t, place, 3), place)
 	var scores []score
-	for _, pair := range drawPairs(drawMutations(m.listFaults(), uint64(seed)), count) {
+	for _, pair := range drawPairs(drawMutations(m.listFaults(), faultKinds, uint64(seed)), count) {
 		began := time.Now()
 		both := mutation{name: pair[0].name + " + " + pair[1].name, nodes: slices.Concat(pair[0].nodes, pair[1].nodes)}
 		m.note("PAIR %s", both.name)

@@ -12,7 +12,7 @@ import (
 
 // repairResult is what `novatui repair` has made of a harmful mutation.
 type repairResult struct {
-	tried, works bool
+	tried, works, hasChangedFiles bool
 	// wrong has what must never happen, whether the repair works or not.
 	wrong findings
 }
@@ -53,6 +53,7 @@ func (m *mutator) repair(mu mutation) repairResult {
 	}
 	for node, now := range m.readAllFiles() {
 		changed := listChangedFiles(files[node], now)
+		r.hasChangedFiles = r.hasChangedFiles || len(changed) > 0
 		r.wrong.require(len(changed) == 0 || slices.Contains(mu.nodes, node), "files of %s have changed: %s", node, changed)
 	}
 	return r

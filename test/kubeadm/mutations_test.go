@@ -69,7 +69,7 @@ func TestMutations(t *testing.T) {
 			t.Run(fmt.Sprint("cluster-", place), func(t *testing.T) {
 				m := startMutator(startCluster(t, place, 3), place)
 				// Every cluster is a copy of the same one, and so draws the same mutations.
-				drawn := drawMutations(m.listFaults(), uint64(seed))
+				drawn := drawMutations(m.listFaults(), faultKinds, uint64(seed))
 				if count > len(drawn) {
 					t.Fatalf("COUNT=%d, but there are only %d mutations", count, len(drawn))
 				}

@@ -18,8 +18,7 @@ import (
 const (
 	repairCommand = "novatui repair --confirm=" + hosts.ClusterName
 	// removeAllPods leaves a node as after a boot.
-	removeAllPods = "systemctl stop kubelet; crictl rmp -fa >/dev/null\n"
-	kubeletFlags  = "/var/lib/kubelet/kubeadm-flags.env"
+	removeAllPods = "systemctl stop kubelet; crictl rmp -fa >/dev/null || crictl rmp -fa >/dev/null\n"
 	kubeletCert   = "/var/lib/kubelet/pki/kubelet-client-current.pem"
 	containerdDB  = "/var/lib/containerd/io.containerd.metadata.v1.bolt/meta.db"
 	zeroPagesOf   = "dd if=/dev/zero bs=4096 count=2 conv=notrunc,fsync status=none of="

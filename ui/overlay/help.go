@@ -2,6 +2,8 @@ package overlay
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/internal/text"
@@ -43,13 +45,39 @@ func NewHelp(k Kit, about msg.Msg, here, everywhere keys.Map) *Viewer {
 // explanations are what the help says in place of a label that the footer keeps too short to explain its key.
 var explanations = map[string]string{"ui.key.tochoose": "ui.help.key.fix", "ui.key.guards": "ui.help.key.checks"}
 
-func keyLines(k Kit, m keys.Map, w int) []string {
-	var out []string
+// helpEntry is a label with all the keys that do it.
+type helpEntry struct {
+	label string
+	keys  []string
+}
+
+func listEntries(k Kit, m keys.Map) (entries []helpEntry) {
 	for _, b := range m.ListShown() {
-		const keyWidth = 16
-		lead := k.T.S(theme.Accent, text.Left(k.AllKeys(b.Action), keyWidth))
-		for _, line := range text.Wrap(k.P.T(cmp.Or(explanations[b.Help], b.Help)), max(1, w-keyWidth-3)) {
-			out, lead = append(out, text.Cut("  "+lead+" "+line, w)), text.Spaces(keyWidth)
+		label := k.P.T(cmp.Or(explanations[b.Help], b.Help))
+		at := slices.IndexFunc(entries, func(e helpEntry) bool { return e.label == label })
+		if at < 0 {
+			at, entries = len(entries), append(entries, helpEntry{label: label})
+		}
+		entries[at].keys = append(entries[at].keys, k.AllKeys(b.Action))
+	}
+	return entries
+}
+
+// keyLines puts entries side by side as far as the width allows. A long one has lines of its own.
+func keyLines(k Kit, m keys.Map, w int) (out []string) {
+	const keyWidth, leastWidth = 14, 38
+	width, isOpen := w/max(1, w/leastWidth), false
+	for _, e := range listEntries(k, m) {
+		lead := "  " + k.T.S(theme.Accent, text.Left(strings.Join(e.keys, ", "), keyWidth)) + " "
+		switch cell, last := lead+e.label, len(out)-1; {
+		case text.Width(cell) > width:
+			for _, line := range text.Wrap(e.label, max(1, w-text.Width(lead))) {
+				out, lead, isOpen = append(out, text.Cut(lead+line, w)), text.Spaces(text.Width(lead)), false
+			}
+		case isOpen && text.Width(out[last])+width <= w:
+			out[last] += text.Left(cell, width)
+		default:
+			out, isOpen = append(out, text.Left(cell, width)), true
 		}
 	}
 	return out

@@ -54,7 +54,7 @@ func (c *Choose) renderRemarks(w int) []string {
 	}
 	// A broken cluster has more urgent things to read. Without a cause, they are in the Cause panel or on the dashboard.
 	if v := c.s.Verdict; v.State == etcdops.ClusterHealthy && len(v.Causes) > 0 {
-		for _, m := range slices.Concat(v.Threats, v.PotentialLoss.Warnings) {
+		for _, m := range v.Risks.ListWarnings() {
 			lines = append(lines, c.s.paint().Paragraph(theme.Warn, m, w, wholeText)...)
 		}
 	}

@@ -333,16 +333,16 @@ func (c *Class) about(i, w int) []string {
 // answers are those of a trainee in words, beside the right ones.
 func (c *Class) answers(t backend.Trainee, name string, w int) []string {
 	if t.Attempt.DecidedMS == 0 {
-		return c.s.paint().Paragraph(theme.Plain, msg.M("host.one.open", "who", name, "cause", drills.DescribeCause(c.info.Causes[0]), "procedure", procedure(c.info.Repairs[0])), w, 3)
+		return c.s.paint().Paragraph(theme.Plain, msg.M("host.one.open", "who", name, "cause", c.info.DescribeAnswer(c.info.Causes[0]), "procedure", procedure(c.info.Repairs[0])), w, 3)
 	}
 	cause, way := msg.M("drill.unsure"), msg.M("drill.unsure")
 	if msg.Known("diagnosis." + t.Attempt.Cause + ".title") {
-		cause = drills.DescribeCause(t.Attempt.Cause)
+		cause = c.info.DescribeAnswer(t.Attempt.Cause)
 	}
 	if t.Attempt.Procedure != "" {
 		way = procedure(t.Attempt.Procedure)
 	}
-	return c.s.paint().Paragraph(theme.Plain, msg.M("host.one.said", "who", name, "cause", cause, "procedure", way, "right", drills.DescribeCause(c.info.Causes[0]), "best", procedure(c.info.Repairs[0])), w, 4)
+	return c.s.paint().Paragraph(theme.Plain, msg.M("host.one.said", "who", name, "cause", cause, "procedure", way, "right", c.info.DescribeAnswer(c.info.Causes[0]), "best", procedure(c.info.Repairs[0])), w, 4)
 }
 
 // procedure is one in words, or as it came.

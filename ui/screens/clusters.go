@@ -1,8 +1,8 @@
 package screens
 
 import (
+	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -10,8 +10,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/novatui/novatui/app/backend"
+	"github.com/novatui/novatui/app/readiness"
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/internal/text"
 	"github.com/novatui/novatui/ui/internal/rowquery"
 	"github.com/novatui/novatui/ui/internal/widget"
@@ -24,19 +24,21 @@ import (
 const (
 	// glanceEvery is how old what is known of a cluster gets before it is looked at again.
 	glanceEvery = time.Minute
-	// stateWidth is the least that is shown of how a cluster is.
-	stateWidth = 24
+	// riskWidth is the least that is shown of a cluster's next risk, and nameWidth the most of its name.
+	riskWidth, nameWidth = 25, 24
 	// filterFrom is the number of clusters from which the key of the filter is shown.
 	filterFrom = 8
 )
 
 // Clusters lists the clusters that there are files of, each as it was last seen.
 type Clusters struct {
-	s     *Wizard
-	back  backend.Clusters
-	rows  []*glanced
-	at    int // among those that are shown
-	query *rowquery.Query[*glanced]
+	s    *Wizard
+	back backend.Clusters
+	rows []*glanced
+	at   int // among those that are shown
+	// isPlaced means that the operator has put the cursor on a cluster. Until then it stays on the worst.
+	isPlaced bool
+	query    *rowquery.Query[*glanced]
 }
 
 type glanced struct {
@@ -57,20 +59,16 @@ type (
 )
 
 // NewClusters makes the list. The cursor begins at a cluster, or, where at is negative, at the
-// first one whose file can be used.
+// worst one.
 func NewClusters(s *Wizard, back backend.Clusters, at int) *Clusters {
 	c := &Clusters{s: s, back: back}
 	c.query = rowquery.New(func(r *glanced) string { return r.Name + " " + r.Environment + " " + base(r.File) },
-		rowquery.By("clusters.col.cluster", func(r *glanced) string { return r.Name }),
-		rowquery.By("clusters.col.environment", func(r *glanced) string { return r.Environment }),
-		rowquery.By("ui.col.state", func(r *glanced) etcdops.ClusterState { return r.seen.State }))
+		rowquery.By("readiness.col.cluster", func(r *glanced) string { return r.Name }),
+		rowquery.By("clusters.col.environment", func(r *glanced) string { return r.Environment }))
 	for i, e := range back.Entries() {
 		c.rows = append(c.rows, &glanced{Entry: e, index: i})
 	}
-	if at < 0 {
-		at = slices.IndexFunc(c.rows, func(r *glanced) bool { return r.Problem == "" })
-	}
-	c.at = max(0, at)
+	c.at, c.isPlaced = max(0, slices.IndexFunc(c.shown(), func(r *glanced) bool { return r.index == at })), at >= 0
 	return c
 }
 
@@ -111,7 +109,7 @@ func (c *Clusters) Update(m tea.Msg) tea.Cmd {
 	case glance:
 		r, before := c.rows[m.index], c.shown()
 		r.looking, r.seen, r.at = false, m.seen, c.s.Now()
-		if c.at < len(before) { // The cursor stays on its cluster when a new state changes the order.
+		if c.isPlaced && c.at < len(before) { // The cursor stays on its cluster when a new state changes the order.
 			c.at = slices.Index(c.shown(), before[c.at])
 		}
 	case Tick:
@@ -126,8 +124,13 @@ func (c *Clusters) Update(m tea.Msg) tea.Cmd {
 	return nil
 }
 
-// shown are the clusters that the filter leaves.
-func (c *Clusters) shown() []*glanced { return c.query.SelectRows(c.rows) }
+// shown are the clusters that the filter leaves, the worst first. Those that are not known yet follow, and then the invalid files.
+func (c *Clusters) shown() []*glanced {
+	group := func(r *glanced) int { return slices.Index([]bool{!r.at.IsZero(), r.Problem == "", true}, true) }
+	return c.query.SelectRows(slices.SortedStableFunc(slices.Values(c.rows), func(a, b *glanced) int {
+		return cmp.Or(cmp.Compare(group(a), group(b)), readiness.Compare(a.seen.Summary, b.seen.Summary))
+	}))
+}
 
 // base is the name of a file without its folders.
 func base(file string) string { return file[strings.LastIndexByte(file, '/')+1:] }
@@ -151,6 +154,7 @@ func (c *Clusters) Keys() keys.Map {
 // Press implements Screen.
 func (c *Clusters) Press(p keys.Press) tea.Cmd {
 	rows := c.shown()
+	c.isPlaced = true
 	switch p.Action {
 	case keys.Down, keys.NextPane:
 		c.at++
@@ -218,55 +222,35 @@ func (c *Clusters) Lines(w, h int) []string {
 	for i, r := range rows {
 		cells[i] = c.cells(r)
 	}
-	cols := []column{
-		{title: c.s.P.T("clusters.col.cluster")}, {title: c.s.P.T("clusters.col.environment"), drop: 1},
-		{title: c.s.P.T("clusters.col.nodes"), right: true, drop: 3}, {title: c.s.P.T("ui.col.state"), min: stateWidth},
-		{title: c.s.P.T("clusters.col.looked"), right: true, min: 9, drop: 2},
+	var cols []column
+	for _, col := range readiness.Columns {
+		cols = append(cols, column{title: c.s.P.T(col.Title), right: col.Right, drop: (len(readiness.Columns) - col.Drop) % len(readiness.Columns)}) // Here the highest goes first.
 	}
-	cutState(cols, cells, w)
+	cols[len(cols)-1].fills, cols[len(cols)-1].min = true, riskWidth
 	table := renderTable(c.s.T, zone.Row, cols, cells, c.at, w)
 	room := max(4, h-len(head)-len(about)-3) // with two blanks, and the head of the table
 	table = append(table[:1:1], c.s.paint().Window(table[1:], c.at, room)...)
 	return pack(c.s.paint(), h, block{lines: head}, block{lines: table}, block{lines: about, rank: 1, min: 1})
 }
 
-// cutState shortens the sentences about the state, which stand in full below the table, so
-// that the other columns have room.
-func cutState(cols []column, rows [][]cell, w int) {
-	const state = 3
-	room := w
-	for i, col := range cols {
-		widest := max(col.min, text.Width(col.title))
-		for _, r := range rows {
-			widest = max(widest, text.Width(r[i].text))
-		}
-		if room -= 2; i != state {
-			room -= widest
-		}
-	}
-	for _, r := range rows {
-		r[state].text = text.Cut(r[state].text, max(stateWidth, room))
-	}
-}
-
-// cells are a cluster's row.
+// cells are a cluster's row. The first has the mark, and the state and the next risk have its colour.
 func (c *Clusters) cells(r *glanced) []cell {
-	mark, token, said := c.state(r)
-	environment := cell{" " + c.s.P.Or("ui.env."+r.Environment, r.Environment) + " ", theme.Calm}
-	if r.Environment == "production" || r.Environment == "" {
-		environment.token = theme.Alarm
-	}
-	name, nodes, age := r.Name, fmt.Sprint(len(r.Nodes)), ""
-	if r.Problem != "" {
-		name, nodes, environment = base(r.File), "", cell{}
-	}
+	mark, token := r.judge()
+	cells := make([]cell, len(readiness.Columns))
+	name, last := r.Name, &cells[len(cells)-1]
 	switch {
-	case r.looking:
-		age = c.s.P.T("clusters.looking")
-	case !r.at.IsZero():
-		age = c.s.P.Ago(c.s.Now().Sub(r.at))
+	case r.Problem != "":
+		name, last.text = base(r.File), c.s.P.T("clusters.bad-file")
+	case r.at.IsZero():
+		cells[1].text = c.s.P.T("clusters.first")
+	default:
+		for i, col := range readiness.Columns {
+			cells[i].text = cmp.Or(text.Clean(col.Format(r.seen.Summary, c.s.P)), "-")
+		}
 	}
-	return []cell{{text: text.Cut(text.Clean(name), 30)}, environment, {nodes, theme.Dim}, {c.s.T.Glyph(mark) + " " + c.s.P.S(said), token}, {age, theme.Dim}}
+	cells[0] = cell{c.s.T.Glyph(mark) + " " + text.Cut(text.Clean(name), nameWidth), token}
+	cells[1].token, last.token = token, token
+	return cells
 }
 
 // problems are what is wrong with a cluster's file, each on lines of its own.
@@ -278,47 +262,45 @@ func (r *glanced) problems(w int) []string {
 	return out
 }
 
-// state says how a cluster was found.
-func (c *Clusters) state(r *glanced) (theme.Mark, theme.Token, msg.Msg) {
-	switch {
-	case r.Problem != "":
-		return theme.Fail, theme.Bad, msg.M("clusters.bad-file")
+// judge returns the mark and the colour of a row. It is green only if nothing needs doing.
+func (r *glanced) judge() (theme.Mark, theme.Token) {
+	switch s := r.seen; {
+	case r.Problem != "", s.State == readiness.Down:
+		return theme.Fail, theme.Bad
 	case r.at.IsZero():
-		return theme.Busy, theme.Accent, msg.M("clusters.first")
-	case r.seen.Login:
-		return theme.Caution, theme.Warn, msg.M("clusters.login")
+		return theme.Busy, theme.Accent
+	case s.State == readiness.Unknown:
+		return theme.Unknown, theme.Warn
+	case s.IsReady():
+		return theme.OK, theme.Good
 	}
-	switch r.seen.State {
-	case etcdops.ClusterHealthy:
-		return theme.OK, theme.Good, r.seen.Said
-	case etcdops.ClusterQuorumLost, etcdops.ClusterReplaced, etcdops.ClusterSplit:
-		return theme.Fail, theme.Bad, r.seen.Said
-	case etcdops.ClusterDegraded, etcdops.ClusterNotFormed:
-		return theme.Caution, theme.Warn, r.seen.Said
-	case etcdops.ClusterUnknown:
-	}
-	return theme.Unknown, theme.Plain, r.seen.Said
+	return theme.Caution, theme.Warn
 }
 
-// about is what the table had no room for.
+// about is what the table had no room for: the first risk with its fix, and where the cluster is.
 func (c *Clusters) about(r *glanced, w int) []string {
 	var out []string
-	switch {
+	switch _, token := r.judge(); {
 	case r.Problem != "":
 		out = r.problems(w)
 		out = out[:min(len(out), 4)]
 	case r.seen.Login:
 		out = c.s.paint().Paragraph(theme.Warn, msg.M("clusters.login.why"), w, 3)
+	case r.seen.State == readiness.Working && !r.seen.IsReady():
+		out = c.s.paint().Paragraph(token, r.seen.Risks[0].Text, w, 4)
 	case !r.at.IsZero():
-		_, token, said := c.state(r)
-		out = c.s.paint().Paragraph(token, said, w, 3)
+		out = c.s.paint().Paragraph(token, r.seen.Headline, w, 3)
 	}
 	names := make([]string, len(r.Nodes))
 	for i, n := range r.Nodes {
 		names[i] = n.Name
 	}
 	if len(names) > 0 {
-		out = append(out, c.s.T.S(theme.Dim, text.Cut(text.Clean(strings.Join(names, ", ")), w)))
+		where := c.s.P.Or("ui.env."+r.Environment, r.Environment) + ": " + strings.Join(names, ", ")
+		if !r.at.IsZero() {
+			where = c.s.P.T("clusters.checked", "where", where, "ago", c.s.P.Ago(c.s.Now().Sub(r.at)))
+		}
+		out = append(out, c.s.T.S(theme.Dim, text.Cut(text.Clean(where), w)))
 	}
 	return append(out, c.s.T.S(theme.Dim, text.Brief(text.Clean(r.File), w)))
 }

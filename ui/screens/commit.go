@@ -86,10 +86,9 @@ func (c *Commit) Keys() keys.Map {
 
 // answers are what can be chosen, the first being that one does not know.
 func (c *Commit) answers() (ids []string, words []string) {
-	list, name := c.s.drill.Choices(), drills.DescribeCause
+	list, name := c.s.drill.Choices(), c.s.drill.DescribeAnswer
 	if c.asks == asksProcedure {
-		isNoAnswer := func(id string) bool { return id == string(nodeops.ProcedureFixCause) } // Drills ask for the repair of etcd.
-		list = append(slices.DeleteFunc(workflows.Repairs(), isNoAnswer), string(nodeops.ProcedureRebuild))
+		list = append(workflows.Repairs(), string(nodeops.ProcedureRebuild))
 		if c.s.drill.Begun.Procedure != "" {
 			list = append(list, drills.Resume, drills.Rollback)
 		}
@@ -154,6 +153,9 @@ func (c *Commit) choose(id string) tea.Cmd {
 func (c *Commit) Lines(w, h int) []string {
 	s := c.s
 	panel := widget.Panel{Title: s.P.T("drill.commit.cause"), Focused: true}
+	if s.drill.IsScripted() {
+		panel.Title = s.P.T("drill.commit.changed")
+	}
 	inner := w - widget.PanelFrame
 	switch c.asks {
 	case compares:
@@ -215,13 +217,13 @@ func (c *Commit) compare(w int) []string {
 	}
 	cause, procedure := msg.M("drill.unsure"), msg.M("drill.unsure")
 	if d.Attempt.Cause != "" {
-		cause = drills.DescribeCause(d.Attempt.Cause)
+		cause = d.DescribeAnswer(d.Attempt.Cause)
 	}
 	if d.Attempt.Procedure != "" {
 		procedure = msg.Raw(c.nameAnswer(d.Attempt.Procedure))
 	}
 	good := slices.Contains(d.Repairs, d.Attempt.Procedure)
-	out := line(slices.Contains(d.Causes, d.Attempt.Cause), d.Attempt.Cause, cause, drills.DescribeCause(d.Causes[0]))
+	out := line(slices.Contains(d.ListAnswers(), d.Attempt.Cause), d.Attempt.Cause, cause, d.DescribeAnswer(d.ListAnswers()[0]))
 	out = append(out, line(good, d.Attempt.Procedure, procedure, msg.Raw(c.nameAnswer(d.Repairs[0])))...)
 	for _, a := range d.assessed {
 		if !good && string(a.Procedure) == d.Attempt.Procedure && !a.Why.Zero() {

@@ -43,7 +43,7 @@ func (a *runActions) askToResume(run engine.RunInfo) {
 		}
 		return append(out, s.paint().Paragraph(theme.Dim, msg.M("ui.history.run", "run", run.ID), w, 1)...)
 	}, nil, func([]string) tea.Cmd {
-		s.drill.recordRun(drills.Resume)
+		s.drill.recordRun(drills.Resume, 0)
 		return a.resume(run.ID)
 	}))
 }

@@ -80,12 +80,7 @@ func (v causeView) renderThreats(w int) (lines []string) {
 		return nil
 	}
 	caution := v.T.S(theme.Warn, v.T.Glyph(theme.Caution)) + " "
-	warnings := slices.Concat(v.verdict.Threats, v.verdict.PotentialLoss.Warnings)
-	if v.verdict.Recommended.Procedure == nodeops.ProcedureRenew {
-		isOther := func(m msg.Msg) bool { return !strings.Contains(m.ID, "cert") }
-		warnings = append(slices.DeleteFunc(slices.Clone(warnings), isOther), slices.DeleteFunc(warnings, func(m msg.Msg) bool { return !isOther(m) })...)
-	}
-	for _, m := range warnings {
+	for _, m := range v.verdict.Risks.ListWarnings() {
 		lines = append(lines, widget.Hang(caution, v.Paragraph(theme.Plain, m, w-text.Width(caution), wholeText))...)
 	}
 	return lines

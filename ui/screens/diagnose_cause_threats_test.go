@@ -3,19 +3,22 @@ package screens
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/risk"
 )
 
 func TestCausePanelBeginsWithTheReasonForTheFix(t *testing.T) {
 	v := causeView{Painter: newPainter(), verdict: etcdops.Verdict{
 		State: etcdops.ClusterHealthy, Recommended: etcdops.Recommendation{Procedure: nodeops.ProcedureRenew},
-		Threats: []msg.Msg{
-			msg.M("threat.quota", "node", "m1", "percent", 90), msg.M("threat.cert", "node", "m2", "path", "/etc/member.pem", "date", "2027-01-14"),
-		},
-		PotentialLoss: etcdops.PotentialLoss{Warnings: []msg.Msg{msg.M("archive.stopped", "time", "11:00", "dir", "/backups")}},
+		Risks: risk.Merge(risk.List{
+			risk.New(risk.Archive, msg.M("archive.stopped", "time", "11:00", "dir", "/backups")),
+			risk.New(risk.Quota, msg.M("threat.quota", "node", "m1", "percent", 90)),
+			risk.New(risk.Certificate, msg.M("threat.cert", "node", "m2", "path", "/etc/member.pem", "date", "2027-01-14")).DueAt(time.Now()),
+		}),
 	}}
 	panel := strings.Join(v.renderCauses(member{node: "m2"}, 70, 16), "\n")
 	t.Log("\n" + panel)

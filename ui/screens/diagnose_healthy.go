@@ -39,7 +39,7 @@ func (d *Diagnose) buildDashboard() dashboard.View {
 		Facts:    status.Facts, Verdict: s.Verdict, Monitor: &p.Monitor, Events: s.Polls().listEvents(),
 		Selected: max(0, slices.IndexFunc(status.Facts.Nodes, func(n nodeops.NodeFacts) bool { return n.Node == selected.node })),
 		Usage:    p.usage, UsageAt: p.usageAt, HasTabs: s.Back.Monitor != nil && s.Info.Drill == "", Measuring: p.inFlight[pollKey{kind: pollUsage}],
-		Warnings: slices.Concat(s.Verdict.StarVault.Warnings(), []msg.Msg{s.Verdict.Second, s.Verdict.Uninspected.Note}, s.Verdict.Threats),
+		Warnings: slices.Concat(s.Verdict.StarVault.Warnings(), []msg.Msg{s.Verdict.Second}, s.Verdict.Risks.ListWarnings(), []msg.Msg{s.Verdict.Uninspected.Note}),
 	}
 	if v.Usage.Node == "" {
 		v.Usage, v.UsageAt = s.Facts.Usage, s.FactsAt

@@ -135,6 +135,9 @@ func (d *Diagnose) renderUndiagnosed(w, h int) []string {
 		panel.Note = d.s.paint().FormatKey(keys.Evidence, "ui.key.details")
 	}
 	panel.Lines = d.buildCauses().fitCard(selected, w-widget.PanelFrame, rest-2, max(1, min(logtail.MaxLines, rest-4)))
+	if seen := d.s.Facts.ObserveControlPlane(selected.node); len(seen) > 0 && d.s.drill.isAboutPlane() {
+		panel.Lines = fitObservations(d.s.paint(), seen, w-widget.PanelFrame, rest-2)
+	}
 	return append(lines, panel.Render(d.s.T, w, rest)...)
 }
 

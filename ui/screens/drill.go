@@ -50,6 +50,9 @@ func (d *drilling) isBlind() bool {
 	return d != nil && !d.Guided && d.Attempt.DecidedMS == 0
 }
 
+// isAboutPlane reports whether the drill has broken Kubernetes, and not etcd.
+func (d *drilling) isAboutPlane() bool { return d != nil && d.IsScripted() }
+
 // Graded reports whether the drill is over, and its lab goes with the wizard.
 func (s *Wizard) Graded() bool { return s.drill != nil && s.drill.graded }
 
@@ -96,6 +99,7 @@ func (d *drilling) blindfold(m FactsCollected) FactsCollected {
 	}
 	d.verdict, d.assessed = m.Verdict, m.Assessed
 	if !d.isBlind() {
+		d.recordRepairByHand(m.Verdict)
 		return m
 	}
 	v := etcdops.Verdict{State: etcdops.ClusterUnknown, Recommended: etcdops.Recommendation{Procedure: nodeops.ProcedureNone, Why: msg.M("drill.ask")}}
@@ -114,8 +118,30 @@ func (d *drilling) blindfold(m FactsCollected) FactsCollected {
 	v.Quorum.Needed = majority.Of(v.Quorum.Voters)
 	v.Quorum.Holds = v.Quorum.Healthy >= v.Quorum.Needed
 	v.Headline = msg.M("drill.headline", "n", v.Quorum.Healthy, "of", v.Quorum.Voters)
+	if d.IsScripted() {
+		v.Headline = describePlane(m.Facts)
+	}
 	m.Verdict, m.Assessed = v, nil
 	return m
+}
+
+// describePlane names the nodes on which something does not run or answer.
+func describePlane(f etcdops.Facts) msg.Msg {
+	var nodes []string
+	for _, n := range f.Nodes {
+		if slices.ContainsFunc(f.ObserveControlPlane(n.Node), func(o etcdops.Observation) bool { return !o.IsUp }) {
+			nodes = append(nodes, n.Node)
+		}
+	}
+	return msg.M("drill.headline.plane", "nodes", nodes)
+}
+
+// recordRepairByHand ends a drill whose file the trainee has edited back in a shell. The grade checks it.
+func (d *drilling) recordRepairByHand(v etcdops.Verdict) {
+	works := v.State == etcdops.ClusterHealthy && v.Kubernetes.State == etcdops.KubernetesWorking && len(v.Causes) == 0
+	if a := &d.Attempt; d.IsScripted() && works && !a.Proved && !d.s.Run.IsActive() {
+		a.Proved, a.RecoveredMS = true, d.sinceBegin(d.s.Now())
+	}
 }
 
 // hint says a little more each time, by how the cluster is now. open shows it.
@@ -146,6 +172,8 @@ func (d *drilling) hints(degree int) msg.Msg {
 	switch {
 	case degree == 1 && where != "":
 		return msg.M("drill.hint.where", "node", where)
+	case degree == 1 && d.IsScripted():
+		return msg.M("drill.hint.plane")
 	case degree == 1:
 		return msg.M("drill.hint.whole")
 	case degree == 2 && len(c.Evidence) > 0:
@@ -153,16 +181,19 @@ func (d *drilling) hints(degree int) msg.Msg {
 	case degree == 2:
 		return msg.M("drill.hint.headline", "text", d.verdict.Headline)
 	}
-	return msg.M("drill.hint.answer", "cause", drills.DescribeCause(d.Causes[0]), "procedure", procedureName(nodeops.Procedure(d.Repairs[0])))
+	return msg.M("drill.hint.answer", "cause", d.DescribeAnswer(d.ListAnswers()[0]), "procedure", procedureName(nodeops.Procedure(d.Repairs[0])))
 }
 
 // recordRun notes a procedure that the trainee has started.
-func (d *drilling) recordRun(procedure string) {
+func (d *drilling) recordRun(procedure string, estimate time.Duration) {
 	if d == nil {
 		return
 	}
 	a := &d.Attempt
 	a.Runs = append(a.Runs, procedure)
+	if a.ShortestMS == 0 && procedure == d.Repairs[0] {
+		a.ShortestMS = estimate.Milliseconds()
+	}
 	if procedure != string(d.verdict.Recommended.Procedure) {
 		a.Against = append(a.Against, procedure)
 	}
@@ -177,7 +208,7 @@ func (d *drilling) recordReport(now time.Time, r report.Summary) {
 	if r.Loss.Kind != dataloss.None {
 		a.Lost++
 	}
-	if a.Proved = r.Proved && len(r.StillDown) == 0; a.Proved {
+	if a.Proved = r.Proved && len(r.StillDown) == 0 && !r.KubernetesFails(); a.Proved {
 		a.RecoveredMS = d.sinceBegin(now)
 	}
 }
@@ -187,7 +218,7 @@ func (d *drilling) isGradable() bool { return d != nil && !d.Guided && d.Attempt
 
 // isMended reports whether nothing is left to do but to ask for the result.
 func (d *drilling) isMended(v etcdops.Verdict) bool {
-	return d.isGradable() && !d.graded && v.State == etcdops.ClusterHealthy
+	return d.isGradable() && !d.graded && v.State == etcdops.ClusterHealthy && !v.Kubernetes.IsBroken()
 }
 
 // brief shows the story before anything else.

@@ -48,6 +48,9 @@ func (v evidenceView) renderMember(r member, w int) []string {
 	section("ui.evidence.state", v.stateEvidence(r, w))
 	section("ui.evidence.causes", v.causeEvidence(r.node, w))
 	section("plane.title", v.layerTable(w))
+	if v.blind {
+		section("plane.title", widget.Indent(renderObservations(v.Painter, v.facts.ObserveControlPlane(r.node), w-2, logtail.MaxLines, wholeText), 2))
+	}
 	section("ui.evidence.endpoint", v.endpointEvidence(r.endpoint, w))
 	section("ui.evidence.unit", v.unitEvidence(n, w))
 	section("ui.evidence.files", v.fileEvidence(n, w))

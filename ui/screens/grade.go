@@ -20,6 +20,8 @@ type gradedDrill struct {
 	err   error
 }
 
+type backedUp struct{ err error }
+
 // Grade is the end of a drill: what it was worth, and what the fault was about.
 type Grade struct {
 	s     *Wizard
@@ -28,6 +30,8 @@ type Grade struct {
 	done  bool
 	// isCut means that the screen has no space for the entire debrief.
 	isCut bool
+	// isSaving is set while the backup is saved that a restore owes.
+	isSaving bool
 }
 
 // NewGrade makes the screen.
@@ -44,6 +48,9 @@ func (g *Grade) Place() msg.Msg { return msg.M("drill.grade.place") }
 
 // Coach implements Screen.
 func (g *Grade) Coach() msg.Msg {
+	if g.s.drill.Attempt.OwesBackup() {
+		return msg.M("drill.backup.coach", "saving", g.isSaving)
+	}
 	if !g.done {
 		return msg.M("drill.grade.wait")
 	}
@@ -56,6 +63,9 @@ func (g *Grade) Coach() msg.Msg {
 // Init implements Screen.
 func (g *Grade) Init() tea.Cmd {
 	d := g.s.drill
+	if d.Attempt.OwesBackup() {
+		return nil
+	}
 	d.graded = true
 	a := d.Attempt
 	return g.s.Do(func(ctx context.Context) tea.Msg {
@@ -66,14 +76,21 @@ func (g *Grade) Init() tea.Cmd {
 
 // Update implements Screen.
 func (g *Grade) Update(m tea.Msg) tea.Cmd {
-	if m, ok := m.(gradedDrill); ok {
+	switch m := m.(type) {
+	case gradedDrill:
 		g.grade, g.err, g.done = m.grade, m.err, true
+	case backedUp:
+		g.isSaving, g.err, g.s.drill.Attempt.BackedUp = false, m.err, m.err == nil
+		return g.Init()
 	}
 	return nil
 }
 
 // Keys implements Screen.
 func (g *Grade) Keys() keys.Map {
+	if g.s.drill.Attempt.OwesBackup() {
+		return keys.Map{{Action: keys.Backup, Help: "ui.snapshots.key.backup", Foot: true}, {Action: keys.Back, Help: "ui.key.back", Foot: true}}
+	}
 	return keys.Map{{Action: keys.More, Help: "drill.key.debrief", Foot: g.isCut}, {Action: keys.Back, Help: "ui.key.back", Foot: true}, {Action: keys.Quit, Help: "ui.key.quit", Foot: true}}
 }
 
@@ -83,6 +100,10 @@ func (g *Grade) Press(p keys.Press) tea.Cmd {
 		g.s.Screens.Pop()
 	} else if p.Action == keys.More {
 		g.s.Open(overlay.NewViewer(g.s.Kit, msg.M("ui.drills.debrief"), g.renderDebrief))
+	} else if p.Action == keys.Backup && !g.isSaving {
+		g.isSaving = true
+		trainer := g.s.drill.trainer
+		return g.s.Do(func(ctx context.Context) tea.Msg { return backedUp{trainer.BackUp(ctx)} })
 	}
 	return nil
 }
@@ -99,6 +120,13 @@ func (g *Grade) renderDebrief(w int) []string {
 // Lines implements Screen. The score shows at once, and becomes final when the cluster has stayed healthy.
 func (g *Grade) Lines(w, h int) []string {
 	s, d, grade := g.s, g.s.drill, g.grade
+	if d.Attempt.OwesBackup() {
+		lines := s.paint().Paragraph(theme.Strong, msg.M("drill.backup.due"), w, wholeText)
+		if g.err != nil {
+			lines = append(lines, s.paint().Paragraph(theme.Bad, errText(g.err), w, wholeText)...)
+		}
+		return s.paint().Shorten(lines, h)
+	}
 	if !g.done {
 		grade = d.Judge(d.Attempt)
 	}
@@ -114,8 +142,14 @@ func (g *Grade) Lines(w, h int) []string {
 		left := max(0, d.Attempt.StableAt().Sub(s.Now()))
 		head = append(head, s.paint().Paragraph(theme.Accent, msg.M("ui.drills.provisional", "left", text.Clock(left)), w, 2)...)
 	}
-	head = append(head, s.paint().Paragraph(theme.Dim, msg.M("drill.grade.times", "decided", s.P.Duration(time.Duration(d.Attempt.DecidedMS)*time.Millisecond),
-		"recovered", s.P.Duration(time.Duration(d.Attempt.RecoveredMS)*time.Millisecond)), w, 1)...)
+	ways := d.CompareWays(d.Attempt, s.P.Duration)
+	if len(ways) == 0 {
+		ways = []msg.Msg{msg.M("drill.grade.times", "decided", s.P.Duration(time.Duration(d.Attempt.DecidedMS)*time.Millisecond),
+			"recovered", s.P.Duration(time.Duration(d.Attempt.RecoveredMS)*time.Millisecond))}
+	}
+	for _, way := range ways {
+		head = append(head, s.paint().Paragraph(theme.Dim, way, w, 2)...)
+	}
 	inner := w - widget.PanelFrame
 	score := widget.Panel{Title: s.P.T("ui.drills.score"), Focused: true}
 	score.Lines = append(g.parts("drill.grade.diagnosis", grade.Diagnosis, inner), g.parts("drill.grade.repair", grade.Repair, inner)...)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -77,7 +78,7 @@ func (r *Review) Update(m tea.Msg) tea.Cmd {
 			return r.s.Collect() // The refusal has seen something that the recommendation did not know.
 		}
 		r.s.Run.Preparing = false
-		r.s.drill.recordRun(r.plan.Procedure)
+		r.s.drill.recordRun(r.plan.Procedure, time.Duration(r.plan.Estimate)*time.Second)
 		r.s.repair.recordStart(m.Run.ID(), r.req)
 		r.s.Screens.BackTo(StepDiagnose)
 		return tea.Batch(r.s.drill.keep(), r.s.Screens.Push(NewExecute(r.s, r.plan, m.Run)))

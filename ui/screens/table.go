@@ -39,6 +39,12 @@ func renderTable(t *theme.Theme, kind zone.Kind, cols []column, rows [][]cell, c
 	}
 	cols = sizeFiller(cols, widths, w-2)
 	shown := fit(cols, widths, w-2)
+	if last := len(cols) - 1; last >= 0 && cols[last].fills { // It also gets the width of the columns that were dropped.
+		widths[last] = w - 2
+		for _, i := range shown[:len(shown)-1] {
+			widths[last] -= widths[i] + 2
+		}
+	}
 	out := make([]string, 0, len(rows)+1)
 	cells := make([]string, len(shown))
 	for n, i := range shown {
@@ -64,6 +70,7 @@ func renderTable(t *theme.Theme, kind zone.Kind, cols []column, rows [][]cell, c
 }
 
 // sizeFiller gives a column that fills its width, and returns the columns without it if not even its title fits.
+// One with a min stays, and others are dropped for it.
 func sizeFiller(cols []column, widths []int, w int) []column {
 	last := len(cols) - 1
 	if last < 0 || !cols[last].fills {
@@ -72,7 +79,7 @@ func sizeFiller(cols []column, widths []int, w int) []column {
 	for _, width := range widths[:last] {
 		w -= width + 2
 	}
-	if widths[last] = w; w < text.Width(cols[last].title) {
+	if widths[last] = max(w, cols[last].min); widths[last] < text.Width(cols[last].title) {
 		return cols[:last]
 	}
 	return cols

@@ -176,12 +176,14 @@ type Step struct {
 type Diff struct {
 	Title msg.Msg  `json:"title"`
 	Lines []string `json:"lines,omitempty"`
+	// IsFinal means that no rollback brings the lines back, so that the operator has to see each.
+	IsFinal bool `json:"is_final,omitempty"`
 }
 
 // ListShown returns as many lines as leave space for the rest of a plan. A manifest that is put back has over a hundred.
 func (d Diff) ListShown() []string {
 	const most = 12
-	if len(d.Lines) > most {
+	if len(d.Lines) > most && !d.IsFinal {
 		return append(d.Lines[:most-1:most-1], "…")
 	}
 	return d.Lines

@@ -82,7 +82,7 @@ func compareStates(in *planning.Input, f etcdops.Facts, now etcdops.Verdict, nod
 		o.isStarting = o.isStarting || isAway || mayRecover(now, is)
 	}
 	for _, one := range fixes {
-		if !one.hasHelped(before, now) {
+		if !one.hasHelped(before, now) || one.isTooYoung(f) {
 			o.left, o.useless = msg.M("fix.left", "node", one.node, "cause", one.cause.Title), append(o.useless, one)
 		}
 	}
@@ -156,6 +156,18 @@ func (f fix) hasHelped(before, now etcdops.Verdict) bool {
 	claims, layer := findClaims(now, c.Node), etcdops.FindLayer(c.Trial.Program)
 	return claims.Layers[layer] == etcdops.ClaimWorking || layer == etcdops.LayerEtcd && claims.LacksQuorum ||
 		slices.ContainsFunc(now.CausesOn(c.Node), func(other etcdops.Cause) bool { return isLaterFault(other, before) })
+}
+
+// isTooYoung reports whether a trial's controller has only just started. It counts as working while any instance renews
+// the lease, also in the moment between its start and its next crash.
+func (f fix) isTooYoung(facts etcdops.Facts) bool {
+	const crashTime = 10 * time.Second
+	if f.cause.Trial == nil {
+		return false
+	}
+	n, _ := facts.ControlPlane.Node(f.node)
+	process, _ := n.Component(f.cause.Trial.Program)
+	return (process.Name == controlplane.ControllerManager || process.Name == controlplane.Scheduler) && process.Younger(crashTime)
 }
 
 // isLaterFault reports whether a cause is new, and is more than the guess that some difference is at fault.

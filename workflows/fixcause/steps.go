@@ -198,7 +198,7 @@ func probeAll(checks []engine.NodeCommand) func(context.Context, *engine.Exec) (
 // because it may be outside sudo's PATH, and must be told the kubelet's runtime.
 func (sb Steps) buildLines(c change) []engine.NodeCommand {
 	if c.Kind == action.DeleteLogs {
-		args := append([]string{sb.In.Node(c.node).Root}, c.Args...)
+		args := append([]string{sb.In.Node(c.node).Root, c.Old}, c.Args...)
 		return []engine.NodeCommand{sb.On(c.node, script.Command("fix-logs.sh", remote.Change, commandTimeout, c.describe(), args...), nil)}
 	}
 	if c.Kind == action.RestartPod {

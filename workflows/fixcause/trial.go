@@ -220,7 +220,7 @@ func (f fix) appendDiffs(diffs []engine.Diff) []engine.Diff {
 			for _, e := range c.ListEdits() {
 				d.Lines = append(d.Lines, e.FormatUndo()...)
 			}
-			if c.Kind == action.DeleteLogs {
+			if d.IsFinal = c.Kind == action.DeleteLogs; d.IsFinal {
 				for _, file := range c.Args {
 					d.Lines = append(d.Lines, "-"+file)
 				}

@@ -5,6 +5,7 @@
 package kubejoin
 
 import (
+	"cmp"
 	"path"
 	"regexp"
 	"slices"
@@ -40,29 +41,34 @@ func Choose(f etcdops.Facts, v etcdops.Verdict, node string) (Source, msg.Msg) {
 	own, _ := f.NodeByName(node)
 	for _, peer := range f.Nodes {
 		plane, _ := f.ControlPlane.Node(peer.Node)
-		if peer.Node == node || !isHealthy(v, plane) {
+		if peer.Node == node || !isHealthy(f, v, plane) {
 			continue
 		}
 		s := Source{Peer: peer, Plane: plane}
 		if lack = s.explainUnfit(); !lack.Zero() {
 			continue
 		}
-		if lack = s.foresee(f, own); lack.Zero() {
+		if lack = s.foresee(f, own); lack.Zero() && !v.Quorum.Holds && !s.KeepsMember() {
+			lack = msg.M("kubejoin.lack.quorum", "node", node)
+		}
+		if lack.Zero() {
 			return s, lack
 		}
 	}
 	return Source{}, lack
 }
 
-// isHealthy reports whether a node serves with all four static pods, and nothing in its files is blamed.
-func isHealthy(v etcdops.Verdict, plane controlplane.Node) bool {
+// isHealthy reports whether a node serves with all four static pods, and nothing in its files is blamed. Without
+// quorum none serves, and a member that runs is enough.
+func isHealthy(f etcdops.Facts, v etcdops.Verdict, plane controlplane.Node) bool {
 	member, _ := v.MemberOn(plane.Name)
 	lacksPod := func(name string) bool { m, ok := plane.Manifest(name); return !ok || m.Error != "" }
 	isWrong := func(n etcdops.KubernetesNode) bool {
 		return n.Node == plane.Name && slices.ContainsFunc([]etcdops.Layer{etcdops.LayerManifest, etcdops.LayerCertificates},
 			func(layer etcdops.Layer) bool { return n.Layers[layer] == etcdops.ClaimFailing })
 	}
-	return member.Healthy && plane.Read.OK() && !slices.ContainsFunc(controlplane.StaticPods(), lacksPod) && !slices.ContainsFunc(v.Kubernetes.Nodes, isWrong)
+	serves := member.Healthy && plane.Read.OK() || slices.Contains(f.ListPeersWithoutQuorum(v.Quorum), plane.Name)
+	return serves && !slices.ContainsFunc(controlplane.StaticPods(), lacksPod) && !slices.ContainsFunc(v.Kubernetes.Nodes, isWrong)
 }
 
 // explainUnfit returns why the peer's files are not enough for another node; zero if they are.
@@ -97,7 +103,7 @@ func (s *Source) foresee(f etcdops.Facts, own nodeops.NodeFacts) msg.Msg {
 	if own.Data.Path == joined.Data.Path && own.Data.Exists {
 		joined.Data, joined.WAL = own.Data, own.WAL
 		if member, listed := f.MemberOf(own.Node); listed && own.HasLog() && !member.Learner {
-			s.Owner = action.FormatOwner(member.ID, s.Peer.Endpoint.ClusterID)
+			s.Owner = action.FormatOwner(member.ID, cmp.Or(s.Peer.Endpoint.ClusterID, s.Peer.Log.ClusterID))
 		}
 	}
 	s.Joined = joined

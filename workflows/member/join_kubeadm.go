@@ -25,7 +25,7 @@ func joinKubeadm(pl *draft.Planner, r planning.Request) (engine.Plan, error) {
 	p.Guards(listKubeadmJoinGuards(in, node)...)
 	source, lack := kubejoin.Choose(in.Facts, in.Verdict, node)
 	helper, ok := in.ChooseJoinHelper(node)
-	if !ok || !lack.Zero() {
+	if !ok && !source.KeepsMember() || !lack.Zero() {
 		return p.Finish() // quorum-holds-remove or join-platform says why
 	}
 	in.Assume(source.Joined)
@@ -90,7 +90,7 @@ func listKubeadmJoinGuards(in *planning.Input, node string) []guard.Rule {
 	helper, _ := in.ChooseJoinHelper(node)
 	source, lack := kubejoin.Choose(in.Stored.Facts, in.Verdict, node)
 	rules := []guard.Rule{
-		guard.RequireReachable(nodes), RequireNoControlPlane(in, node), guard.RequireQuorumAfterRemoval(node), guard.RequireUnhealthy(node),
+		guard.RequireReachable(nodes), RequireNoControlPlane(in, node), guard.RequireUnhealthy(node),
 		guard.RequireJoinSource(node, source.Peer.Node, lack), RequireKubeadmPrograms(in, node), RequireNoWorker(in, node),
 		guard.RequireSameMachine(in.Facts, nodes), guard.RequireChangeable(nodes), guard.CheckClocks(),
 	}
@@ -100,7 +100,7 @@ func listKubeadmJoinGuards(in *planning.Input, node string) []guard.Rule {
 	if query.Node(in.Stored.Facts, node).Data.HasMember {
 		rules = append(rules, loss.NewerDataExists(in, loss.Served, nodes))
 	}
-	return append(rules, guard.RequireNoPendingMember(node), guard.RequireOthersUp(node, helper, in.Request.Gone),
+	return append(rules, guard.RequireQuorumAfterRemoval(node), guard.RequireNoPendingMember(node), guard.RequireOthersUp(node, helper, in.Request.Gone),
 		guard.RequireSpace(nodes, query.LeaderDB), guard.CheckClusterSize(node, in.Request.Gone))
 }
 

@@ -70,7 +70,8 @@ func (sb kubeadmJoinSteps) prepareFiles() engine.Step {
 		data = source.Joined.Data.Path
 	}
 	mkdir, err := h.MakeRunDir(sb.Tag())
-	send := script.Command("join-send.sh", remote.Read, install.FilesTimeout, msg.M("command.join-send"), append([]string{source.Peer.Root}, source.ListFiles()...)...)
+	send := script.Command("join-send.sh", remote.Read, install.FilesTimeout, msg.M("command.join-send"),
+		append([]string{source.Peer.Root, source.Plane.IssuingConfig}, source.ListFiles()...)...)
 	receive := script.Command("join-files.sh", remote.Change, install.FilesTimeout, msg.M("command.join-files", "name", own.Name, "address", own.Address),
 		sb.Root(), h.RunDir(sb.Tag()), sb.In.Node(sb.Node).Host.Kubeadm, sb.From.Runtime, own.Name, own.Address, api.Value("secure-port"),
 		source.Translation.FormatScript(), action.FormatJoinScript(own.Name, source.FormatInitialCluster(sb.In.Facts.Members)), data, source.Owner)

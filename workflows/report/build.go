@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/risk"
 	"github.com/novatui/novatui/internal/dataloss"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
@@ -281,9 +282,10 @@ func threatsLeft(dir string, plan workflows.Opened, v etcdops.Verdict, todo []To
 	listed := len(plan.Gone()) > 0 && engine.OriginOf(dir).ClusterFile != "" // afterGone speaks of them
 	replace := slices.ContainsFunc(todo, func(t Todo) bool { return strings.HasPrefix(t.Text.ID, "report.todo.replace") })
 	stale := slices.ContainsFunc(todo, func(t Todo) bool { return len(t.StaleNodes) > 0 })
-	return slices.DeleteFunc(slices.Clone(v.Threats), func(m msg.Msg) bool {
-		return m.ID == "threat.given-up" && listed || m.ID == "threat.two" && replace || m.ID == "threat.node-silent" && stale
-	})
+	return slices.DeleteFunc(slices.Clone(v.Risks), func(r risk.Risk) bool {
+		isOfBackups := slices.Contains([]risk.Kind{risk.OldBackup, risk.PartialBackup, risk.Archive, risk.Unrehearsed}, r.Kind) // They are no part of this run.
+		return r.Kind == risk.LostNode && listed || r.Kind == risk.TwoMembers && replace || r.Kind == risk.SilentNode && stale || isOfBackups
+	}).ListWarnings()
 }
 
 // isReleasedBy reports whether a path is the drop-in with which a run kept a member stopped. Every run uses the same name.

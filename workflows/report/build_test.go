@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/risk"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/engine"
@@ -89,8 +90,8 @@ func TestReportOpensWithTheCause(t *testing.T) {
 		Steps: map[string]engine.StepState{"restart/m2": done(0, 10), "wait/m2": done(10, 30)},
 	}
 	after := Look{Known: true, Facts: facts, Verdict: etcdops.Verdict{
-		State:   etcdops.ClusterHealthy,
-		Threats: []msg.Msg{msg.M("threat.disk", "node", "m2", "percent", 97, "path", "/var/lib/etcd")},
+		State: etcdops.ClusterHealthy,
+		Risks: risk.List{risk.New(risk.Disk, msg.M("threat.disk", "node", "m2", "percent", 97, "path", "/var/lib/etcd"))},
 	}}
 	for lang, inOrder := range map[string][]string{
 		"en": {"# Restarted etcd2", "etcd2 on m2 had been killed", "which stops deploys and rescheduling", "Writes were unavailable for 5m30s", "**The run finished", "## To do", "what killed etcd2", "97% full", "## Changes", "Restarted etcd on m2"},
@@ -170,7 +171,7 @@ func TestCommandsOfAReportCanBeCopied(t *testing.T) {
 					continue
 				}
 				found++
-				inBlock := strings.Contains(text, "```\n"+line+"  ```") && line == "  "+command+"\n"
+				inBlock := strings.Contains(strings.ReplaceAll(text, "  # m1\n", ""), "```\n"+line+"  ```") && line == "  "+command+"\n"
 				if spans := codeSpans(line); !inBlock && (len(spans) != 1 || spans[0] != command) {
 					t.Errorf("%s: the page shows %q instead of %q", lang, spans, command)
 				}

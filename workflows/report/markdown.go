@@ -21,16 +21,24 @@ func (r Report) Markdown(pr *msg.Printer) string {
 	pr = pr.Marked()
 	var b strings.Builder
 	fmt.Fprintf(&b, "# %s\n\n", md(pr.S(r.Title)))
+	r.writeOpening(&b, pr)
+	r.writeTodos(&b, pr, "## ")
+	r.writeDetails(&b, pr, "## ", r.Summary.Cleanup)
+	return b.String()
+}
+
+// writeOpening writes what has happened, the result, and the run's data.
+func (r Report) writeOpening(b *strings.Builder, pr *msg.Printer) {
 	for _, m := range r.Summary.Happened {
-		fmt.Fprintf(&b, "%s\n", md(pr.S(m)))
+		fmt.Fprintf(b, "%s\n", md(pr.S(m)))
 	}
-	fmt.Fprintf(&b, "\n**%s**\n\n", md(pr.S(r.Summary.Headline)))
+	fmt.Fprintf(b, "\n**%s**\n\n", md(pr.S(r.Summary.Headline)))
 	for _, m := range slices.DeleteFunc([]msg.Msg{r.Summary.Kubernetes, r.Summary.StarVault}, msg.Msg.Zero) {
-		fmt.Fprintf(&b, "%s\n\n", md(pr.S(m)))
+		fmt.Fprintf(b, "%s\n\n", md(pr.S(m)))
 	}
 	item := func(id, value string) {
 		if value != "" {
-			fmt.Fprintf(&b, "- %s: %s\n", pr.T("report.head."+id), md(value))
+			fmt.Fprintf(b, "- %s: %s\n", pr.T("report.head."+id), md(value))
 		}
 	}
 	item("cluster", r.Cluster+" ("+r.Environment+")")
@@ -47,53 +55,58 @@ func (r Report) Markdown(pr *msg.Printer) string {
 	for _, o := range r.Approval {
 		item("override", o)
 	}
+}
 
-	section := func(id string) { fmt.Fprintf(&b, "\n## %s\n\n", pr.T("report.section."+id)) }
-	section("todo")
+// writeTodos and writeDetails take the marks that begin a heading.
+func (r Report) writeTodos(b *strings.Builder, pr *msg.Printer, heading string) {
+	fmt.Fprintf(b, "\n%s%s\n\n", heading, pr.T("report.section.todo"))
 	if len(r.Summary.Todo) == 0 {
-		fmt.Fprintf(&b, "%s\n", pr.T("report.none.todo"))
+		fmt.Fprintf(b, "%s\n", pr.T("report.none.todo"))
 	}
 	for _, t := range r.Summary.Todo {
-		writeTodo(&b, t, pr)
+		writeTodo(b, t, pr)
 	}
+}
+
+func (r Report) writeDetails(b *strings.Builder, pr *msg.Printer, heading string, cleanup []Cleanup) {
+	section := func(id string) { fmt.Fprintf(b, "\n%s%s\n\n", heading, pr.T("report.section."+id)) }
 	section("proofs")
 	if len(r.Summary.Proofs) == 0 {
-		fmt.Fprintf(&b, "%s\n", pr.T("report.none.proofs"))
+		fmt.Fprintf(b, "%s\n", pr.T("report.none.proofs"))
 	}
 	for _, p := range r.Summary.Proofs {
-		writeProof(&b, p, pr)
+		writeProof(b, p, pr)
 	}
 	section("changes")
 	if len(r.Summary.Changes) == 0 {
-		fmt.Fprintf(&b, "%s\n", pr.T("report.none.changes"))
+		fmt.Fprintf(b, "%s\n", pr.T("report.none.changes"))
 	}
 	for _, change := range r.Summary.ListChanges(pr.S) {
-		fmt.Fprintf(&b, "- %s\n", md(change))
+		fmt.Fprintf(b, "- %s\n", md(change))
 	}
 	section("lost")
 	loss := r.Loss
 	if loss.Kind == dataloss.None {
-		fmt.Fprintf(&b, "%s\n", strings.TrimSpace(pr.T("report.none.lost")+" "+md(pr.S(loss.Reason))))
+		fmt.Fprintf(b, "%s\n", strings.TrimSpace(pr.T("report.none.lost")+" "+md(pr.S(loss.Reason))))
 		loss.Reason = msg.Msg{}
 	}
 	sentences, _ := pernode.Merge(loss.ListSentences())
 	for _, m := range sentences {
-		fmt.Fprintf(&b, "- %s\n", md(pr.S(m)))
+		fmt.Fprintf(b, "- %s\n", md(pr.S(m)))
 	}
 	section("files")
 	for _, f := range r.Summary.Files {
-		fmt.Fprintf(&b, "- %s: %s\n", md(pr.S(f.Title)), code(nodepath.Join(f.Node, f.Path)))
+		fmt.Fprintf(b, "- %s: %s\n", md(pr.S(f.Title)), code(nodepath.Join(f.Node, f.Path)))
 	}
-	r.writeCleanup(&b, pr)
+	writeCleanup(b, cleanup, pr)
 	if len(r.History) > 0 {
 		section("history")
 	}
 	for _, turn := range r.History {
-		fmt.Fprintf(&b, "- %s: %s\n", msg.Stamp(turn.Time), md(strings.ReplaceAll(pr.S(turn.Text), "\n", " ")))
+		fmt.Fprintf(b, "- %s: %s\n", msg.Stamp(turn.Time), md(strings.ReplaceAll(pr.S(turn.Text), "\n", " ")))
 	}
 	section("timeline")
-	r.writeTimeline(&b, pr)
-	return b.String()
+	r.writeTimeline(b, pr)
 }
 
 // why is the step's error in the reader's language, as far as there are words for it.
@@ -129,15 +142,21 @@ func writeProof(b *strings.Builder, p verify.Proof, pr *msg.Printer) {
 	}
 }
 
-func (r Report) writeCleanup(b *strings.Builder, pr *msg.Printer) {
-	if len(r.Summary.Cleanup) == 0 {
+// writeCleanup writes one block, in which a comment names the node of the lines below it.
+func writeCleanup(b *strings.Builder, cleanup []Cleanup, pr *msg.Printer) {
+	if len(cleanup) == 0 {
 		return
 	}
-	fmt.Fprintf(b, "\n%s\n\n", md(pr.T("report.cleanup")))
-	for _, c := range r.Summary.Cleanup {
-		fmt.Fprintf(b, "- %s:\n", md(c.Node))
-		writeCommands(b, c.Line)
+	var lines []string
+	node := ""
+	for _, c := range slices.SortedStableFunc(slices.Values(cleanup), func(a, b Cleanup) int { return strings.Compare(a.Node, b.Node) }) {
+		if c.Node != node {
+			lines, node = append(lines, "# "+c.Node), c.Node
+		}
+		lines = append(lines, c.Line)
 	}
+	fmt.Fprintf(b, "\n%s\n\n", md(pr.T("report.cleanup")))
+	writeCommands(b, lines...)
 }
 
 // writeTodo writes an item of the list, with each command in a code block.

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/risk"
 	"github.com/novatui/novatui/workflows"
 	"github.com/novatui/novatui/workflows/postrestore"
 )
@@ -30,7 +31,7 @@ func TestFollowUpTodo(t *testing.T) {
 	if offer := todo[0]; offer.Procedure != nodeops.ProcedurePostRestore || len(offer.StaleNodes) > 0 {
 		t.Errorf("the offer must start a postrestore that deletes nothing: %+v", offer)
 	}
-	silent := etcdops.Verdict{Threats: []msg.Msg{msg.M("threat.node-silent")}}
+	silent := etcdops.Verdict{Risks: risk.List{risk.New(risk.SilentNode, msg.M("threat.node-silent"))}}
 	if again := threatsLeft(t.TempDir(), workflows.Opened{}, silent, todo); len(again) > 0 {
 		t.Errorf("the stale Nodes are listed twice: %v", again)
 	}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"time"
@@ -17,6 +18,7 @@ import (
 	"github.com/novatui/novatui/app/practice/lab"
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/workflows/planning"
@@ -28,38 +30,86 @@ type Options struct {
 	Key     string // the SSH key that signs that file, if any
 	JSON    bool
 	Version string // of novatui
+	// Session, if set, picks its cluster's snapshot in a directory that several share.
+	Session *session.Session
+	Dirs    session.StateDir
 }
 
 // Run rehearses the restore of a file and prints the report. It returns drill.ErrRehearsal if the file does not serve.
 func Run(ctx context.Context, d drill.Driver, backups backup.Client, file string, o Options) error {
 	r := Result{Schema: "novatui/rehearsal/v1", At: time.Now().UTC().Truncate(time.Second)}
-	local, remove, err := backups.OpenSnapshot(ctx, nil, file, "stdin.db")
+	info, err := os.Stat(file)
+	of := session.Rehearsed{Path: file, IsChosen: err == nil && info.IsDir()}
+	if o.Session != nil {
+		of.Cluster = o.Session.Inventory().Name
+	}
+	// Whatever has kept the backup from being restored, the last success no longer stands for it.
+	remember := func(failed error) error {
+		if ctx.Err() != nil || errors.Is(failed, errNoLab) {
+			return failed
+		}
+		of.Snapshot, of.IsFull = r.File.Copy, r.Rebuild != nil
+		result := etcdops.Rehearsal{At: r.At, Took: etcdops.Millis(r.TookMS), Restores: r.OK && failed == nil, LacksFiles: of.IsFull && len(r.Rebuild.Why) > 0}
+		if err := o.Dirs.RememberRehearsal(of, result); err != nil {
+			return errors.Join(failed, err)
+		}
+		return failed
+	}
+	search := backups
+	if of.IsChosen {
+		search.Console.Stderr = io.Discard // The choice is printed once it is final.
+	}
+	local, remove, err := search.OpenSnapshot(ctx, o.Session, file, "stdin.db")
 	if err != nil {
-		return err
+		return remember(err)
 	}
 	defer remove()
-	if r.File, err = local.Inspect(ctx); err != nil {
-		return clierr.BadFile(err, msg.Msg{})
+	if of.IsChosen {
+		local.Path = o.Dirs.PreferSaved(of, local.Path)
+		d.PrintWrapped(d.T("local.chosen", "path", local.Path))
 	}
-	if r.File.Problem != "" {
-		d.PrintWrapped(backups.Describe(r.File))
-		return drill.ErrRehearsal
-	}
-	if err := restoreInLab(ctx, d, local, &r); err != nil {
+	of.Path = local.Path
+	if err := remember(r.restore(ctx, d, backups, local, o.Dirs)); err != nil {
 		return err
 	}
-	r.Rebuild = assessRebuild(d.Console, etcddb.FileOf(local.Path, r.File.Member), r)
 	if err = WriteReport(ctx, d.Console, r, o); err == nil && !r.OK {
 		return drill.ErrRehearsal
 	}
 	return err
 }
 
+// errNoLab is a failure of this machine, which says nothing of the backup.
+var errNoLab = errors.New("starting the lab")
+
+// restore fills in the result for a file.
+func (r *Result) restore(ctx context.Context, d drill.Driver, backups backup.Client, file session.File, dirs session.StateDir) (err error) {
+	if r.File, err = file.Inspect(ctx); err != nil {
+		return clierr.BadFile(err, msg.Msg{})
+	}
+	if r.File.Problem != "" {
+		d.PrintWrapped(backups.Describe(r.File))
+		return drill.ErrRehearsal
+	}
+	restored, remove, err := r.replayArchive(ctx, d.Console, file, dirs)
+	defer remove()
+	if err == nil {
+		err = restoreInLab(ctx, d, restored, r)
+	}
+	if err != nil {
+		return err
+	}
+	if r.Archive != nil {
+		r.OK, r.TookMS = r.OK && r.Archive.Problem == "", r.TookMS+r.Archive.TookMS
+	}
+	r.Rebuild = assessRebuild(d.Console, etcddb.FileOf(file.Path, r.File.Member), *r)
+	return nil
+}
+
 func restoreInLab(ctx context.Context, d drill.Driver, file session.File, r *Result) (err error) {
 	d.Printf("%s", d.T("rehearse.starting"))
 	l, err := lab.Up(ctx, lab.Options{OwnedByCaller: true, Cluster: drill.NewClusterName(), Keys: 10})
 	if err != nil {
-		return fmt.Errorf("starting the lab: %w", drill.WrapLabError(err))
+		return fmt.Errorf("%w: %w", errNoLab, drill.WrapLabError(err))
 	}
 	defer func() { err = errors.Join(err, drill.StopLab(ctx, l)) }()
 	if err := l.Break(ctx, "lose-all"); err != nil {

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -32,6 +33,8 @@ type Result struct {
 	// Differs is what the restored cluster serves otherwise than the file has it: nothing, if all is well.
 	Differs objects.Difference `json:"differs"`
 	OK      bool               `json:"ok"`
+	// Archive is absent unless a WAL archive continues the file.
+	Archive *Archive `json:"archive,omitempty"`
 	// Rebuild is absent unless the file is the snapshot of a full backup.
 	Rebuild *Rebuild `json:"rebuild,omitempty"`
 }
@@ -119,6 +122,7 @@ func (r *Result) format(c output.Console, version string) string {
 		c.T("rehearse.restored", "n", r.Restored, "etcd", r.Etcd, "took", c.FormatDuration(time.Duration(r.TookMS)*time.Millisecond)),
 	}
 	switch counts := r.Differs.Count(); {
+	case r.Archive != nil && r.Archive.Problem != "":
 	case r.OK:
 		lines = append(lines, c.T("rehearse.checked", "hash", r.File.Hash == etcddb.HashOK))
 	case counts == objects.Counts{}: // It counts neither events and leases nor other keys.
@@ -126,7 +130,7 @@ func (r *Result) format(c output.Console, version string) string {
 	default:
 		lines = append(lines, c.T("rehearse.differs", "objects", counts.Message(false)))
 	}
-	lines = append(lines, r.Rebuild.format(c)...)
+	lines = slices.Concat(lines, r.Archive.format(c), r.Rebuild.format(c))
 	for i := range lines {
 		lines[i] = output.WrapSentence(lines[i], "")
 	}

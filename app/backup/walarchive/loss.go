@@ -2,6 +2,7 @@ package walarchive
 
 import (
 	"cmp"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,7 +11,9 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
+	"github.com/novatui/novatui/etcdops/data/fullbackup"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -21,6 +24,8 @@ type Machine struct {
 	Saved []etcdops.SavedSnapshot
 	// IsNode means that the machine is one of the nodes, so its disks may be lost with theirs.
 	IsNode bool
+	// FindRehearsal, if set, returns the last one of a Kubernetes cluster's backups in a directory.
+	FindRehearsal func(dir, uid string) etcdops.Rehearsal
 }
 
 // backup is a snapshot, or the end of an archive.
@@ -30,6 +35,8 @@ type backup struct {
 	// data is zero for a file that was only listed.
 	data    position
 	offNode bool
+	// dir has a snapshot.
+	dir string
 }
 
 // isKnownToPrecede reports whether its content is known, and older than a time.
@@ -40,6 +47,8 @@ type localBackups struct {
 	snapshots []etcdops.Copy
 	// histories are those with a snapshot beside them, the last copied first.
 	histories []historyDir
+	// withoutFiles are the directories that have no archive of a node's files.
+	withoutFiles []string
 }
 
 func readLocalBackups(saved []etcdops.SavedSnapshot) (local localBackups) {
@@ -52,6 +61,9 @@ func readLocalBackups(saved []etcdops.SavedSnapshot) (local localBackups) {
 			local.snapshots = append(local.snapshots, saved)
 		}
 		dir := filepath.Dir(s.Snapshot.File())
+		if archives, _ := fs.Glob(os.DirFS(dir), fullbackup.ArchivePrefix+"*"); len(archives) == 0 {
+			local.withoutFiles = append(local.withoutFiles, dir)
+		}
 		histories, _ := readArchives(dir) // What cannot be read does not count.
 		if len(histories) == 0 {
 			continue
@@ -98,7 +110,21 @@ func EstimateLoss(f etcdops.Facts, m Machine) etcdops.PotentialLoss {
 	if warning := findStopped(f, m.Name, member.ClusterID, local.histories); !warning.Zero() {
 		loss.Warnings = append(loss.Warnings, warning)
 	}
-	return loss
+	return m.describeNewest(f, loss, backups, local)
+}
+
+// describeNewest adds what is known of the newest snapshot that would survive the nodes.
+func (m Machine) describeNewest(f etcdops.Facts, loss etcdops.PotentialLoss, backups []backup, local localBackups) etcdops.PotentialLoss {
+	newest, found := lists.Find(backups, func(b backup) bool { return b.offNode && b.source == etcdops.LossSourceSnapshot })
+	if !found {
+		return loss
+	}
+	loss.BackedUp, loss.Dir = newest.at.UTC(), newest.dir
+	loss.IsPartial = slices.Contains(local.withoutFiles, newest.dir) && !f.Platform().Traits().Operated
+	if m.FindRehearsal == nil {
+		return loss
+	}
+	return loss.WithRehearsal(m.FindRehearsal(loss.Dir, findMostAdvanced(f).Kubernetes.UID))
 }
 
 func findMostAdvanced(f etcdops.Facts) (member nodeops.EndpointFacts) {
@@ -127,18 +153,18 @@ func listBackups(f etcdops.Facts, member nodeops.EndpointFacts, local localBacku
 		if !s.Usable() || !s.Trusted() || s.Kind != "" && s.Kind != etcddb.Snapshot {
 			continue
 		}
-		b := backup{source: etcdops.LossSourceSnapshot, at: s.Time(), offNode: offNode && s.Node == etcdops.LocalNode}
+		b := backup{source: etcdops.LossSourceSnapshot, at: s.Time(), offNode: offNode && s.Node == etcdops.LocalNode, dir: filepath.Dir(s.File())}
 		if i := slices.IndexFunc(f.Copies.List, func(c etcdops.Copy) bool { return c.Node == s.Node && c.Path == s.Path }); i >= 0 {
 			b.data = locateSnapshot(f.Copies.List[i].Copy)
 		}
 		add(b)
 	}
 	for _, s := range local.snapshots {
-		add(backup{etcdops.LossSourceSnapshot, cmp.Or(s.DateWrites(), s.Moment()), locateSnapshot(s.Copy), offNode})
+		add(backup{etcdops.LossSourceSnapshot, cmp.Or(s.DateWrites(), s.Moment()), locateSnapshot(s.Copy), offNode, filepath.Dir(s.File())})
 	}
 	for _, h := range local.histories {
 		if h.ClusterID == member.ClusterID && h.Base.mayPrecede(locateMember(member)) {
-			all = append(all, backup{etcdops.LossSourceArchive, h.CopiedAt, position{h.Base.Kubernetes, h.LastIndex, member.Revision}, offNode})
+			all = append(all, backup{etcdops.LossSourceArchive, h.CopiedAt, position{h.Base.Kubernetes, h.LastIndex, member.Revision}, offNode, ""})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b backup) int { return b.at.Compare(a.at) })

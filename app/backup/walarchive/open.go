@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // shareTimeout is how long a diagnosis waits for the directories of this machine.
@@ -126,4 +127,11 @@ func MayContinue(snapshot nodeops.Snapshot) bool {
 	return slices.ContainsFunc(histories, func(h historyDir) bool {
 		return h.beginsBefore(snapshot.Modified) && h.CopiedAt.After(snapshot.Modified)
 	})
+}
+
+// FindEnd returns the last entry of the archive that continues a snapshot on this machine; 0 if none of its cluster's does.
+func FindEnd(snapshot etcddb.Copy) uint64 {
+	histories, _ := readArchives(filepath.Dir(snapshot.File())) // A replay reports what cannot be read.
+	h, _ := lists.Find(histories, func(h historyDir) bool { return h.continues(snapshot) })
+	return h.LastIndex
 }

@@ -91,6 +91,7 @@ func (b *Backend) Grade(ctx context.Context, a drills.Attempt) (drills.Grade, er
 	t := b.Training
 	a.Proved = a.Proved && (t.Scenario.Task != "" || b.staysHealthy(ctx, a)) // ObserveTask has just checked a task
 	a.Proved = a.Proved && checkControlPlane(ctx, t.Scenario, t.State.Lab) == nil
+	a.Proved = a.Proved && checkScript(context.WithoutCancel(ctx), b.Session, t.Scenario, checkTimeout) == nil // A trainee who quits is graded too.
 	grade := t.Scenario.Judge(a)
 	o := t.State
 	o.Attempt, o.Graded = a, true
@@ -116,7 +117,7 @@ func (b *Backend) staysHealthy(ctx context.Context, a drills.Attempt) bool {
 		}
 	}
 	_, v, _, err := b.Collect(ctx)
-	return ctx.Err() != nil || err == nil && v.State == etcdops.ClusterHealthy
+	return ctx.Err() != nil || err == nil && v.State == etcdops.ClusterHealthy && !v.Kubernetes.IsBroken()
 }
 
 // checkEnded fails if the drill on staging was rolled back, as far as this computer knows or, with askNodes, the nodes.

@@ -32,7 +32,7 @@ func (s Store) Choose(all []drills.Scenario, args []string, onStaging bool) (dri
 	}
 	if len(args) == 0 {
 		done, err := drills.History(s.HistoryFile())
-		next, found := drills.Next(all, done)
+		next, found := drills.Next(all, done, onStaging)
 		if !found && len(all) > 0 { // All lack a program, and starting one says which.
 			next = all[0]
 		}
@@ -86,6 +86,7 @@ func (d Driver) selectPlayable(folder string, names []string, onStaging bool) (p
 			return nil, newUnknownError(name, all)
 		}
 	}
+	var unavailable []drills.Scenario
 	for _, s := range all {
 		named := slices.Contains(names, s.Name)
 		switch {
@@ -94,14 +95,15 @@ func (d Driver) selectPlayable(folder string, names []string, onStaging bool) (p
 			if named {
 				return nil, clierr.Usage(msg.M("practice.impossible", "name", s.Name), msg.M("usage.hint.drills"))
 			}
-		case len(s.Missing) > 0:
+		case !onStaging && RequirePrograms(s) != nil:
 			if named {
 				return nil, RequirePrograms(s)
 			}
-			d.PrintWrapped(d.AdvicePrinter().T("task.unavailable", "name", s.Name, "programs", s.Missing))
+			unavailable = append(unavailable, s)
 		default:
 			playable = append(playable, s)
 		}
 	}
+	printUnavailable(d.Console, unavailable)
 	return playable, nil
 }

@@ -20,7 +20,7 @@ func HasControlPlane(s drills.Scenario) bool { return len(drilltask.ListFaultPro
 // checkControlPlane fails if the lab of such a scenario still has a fault. The lab clears it when the node's API server
 // accepts admin.conf, so this does not rely on the diagnosis or on a run's report.
 func checkControlPlane(ctx context.Context, s drills.Scenario, labDir string) error {
-	if !HasControlPlane(s) {
+	if !HasControlPlane(s) || s.IsScripted() {
 		return nil
 	}
 	l, err := lab.Open(labDir)

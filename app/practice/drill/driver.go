@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/novatui/novatui/app/output/clierr"
 	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/app/session"
 	"github.com/novatui/novatui/app/session/runner"
@@ -15,7 +14,6 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/internal/ctxio"
-	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/inventory"
 	"github.com/novatui/novatui/workflows/engine"
 	"github.com/novatui/novatui/workflows/planning"
@@ -76,7 +74,7 @@ func (d Driver) prepareStaging(ctx context.Context, own *session.Session, s dril
 	if err != nil {
 		return m, err
 	}
-	if err := checkFaults(s, facts); err != nil {
+	if err := checkFaults(ctx, own, s, facts); err != nil {
 		return m, err
 	}
 	switch holder, left := own.Runs().Unfinished(ctx, facts); {
@@ -169,6 +167,9 @@ func (d Driver) RollBack(ctx context.Context, own *session.Session, id string, t
 		return msg.WithHint(refuse("practice.not-a-drill", "run", id), msg.M("practice.hint.not-a-drill", "run", id))
 	}
 	prepared := Run{ID: id, Plan: stored, RollbackTerms: terms}
+	if err := d.putFilesBack(ctx, own, &prepared); err != nil {
+		return err
+	}
 	run, plan, err := d.beginRollback(ctx, own, prepared)
 	if err != nil || run == nil {
 		return err
@@ -254,10 +255,8 @@ func (d Driver) approveRollback(ctx context.Context, own *session.Session, f etc
 	printLoss(ctx, d.Console, own, f, prepared.Plan)
 	d.PrintWrapped(d.Printer.S(rollback.Kept))
 	if approval.Confirm == "" {
-		if err := d.AskName(ctx, rollback, &approval); err != nil {
-			flags := engine.Origin{ClusterFile: own.Inventory().Path}.Flags()
-			d.Printf("%s", d.T("practice.unconfirmed", "run", prepared.ID, "flags", flags, "cluster", remote.Quote(rollback.Cluster)))
-			return approval, fmt.Errorf("%w: %w", clierr.ErrReported, err)
+		if err := d.askName(ctx, own, prepared, rollback, &approval); err != nil {
+			return approval, err
 		}
 	}
 	approval.Overrides = map[string]string{restore.WritesGuard: stepkit.OverridePhrase(restore.WritesGuard, rollback.Cluster)}

@@ -55,9 +55,20 @@ func (d Driver) breakLab(ctx context.Context, s drills.Scenario, o lab.Options) 
 	if s.Platform != "" {
 		o.Platform = s.Platform
 	}
+	if s.IsScripted() {
+		o.Platform, o.Nodes, o.Keys = lab.PlatformKubeadm, s.Script.Nodes, 10
+	}
 	l, err := lab.Up(ctx, o)
 	if err != nil {
 		return nil, fmt.Errorf("starting the drill's lab: %w", WrapLabError(err))
+	}
+	if s.IsScripted() {
+		err = d.breakControlPlane(ctx, l, s)
+	} else {
+		err = l.Animate(ctx)
+	}
+	if err != nil {
+		return nil, errors.Join(err, StopLab(ctx, l))
 	}
 	for _, fault := range s.Faults {
 		if fault.After != "" {

@@ -76,7 +76,7 @@ func (d Driver) play(ctx context.Context, s drills.Scenario, desk *session.Desk,
 			}
 		}
 		if v.State == etcdops.ClusterHealthy && v.Recommended.Procedure == nodeops.ProcedureNone {
-			a.Proved = run > 0
+			a.Proved = run > 0 && checkScript(ctx, desk.Session, s, checkTimeout) == nil
 			break
 		}
 		if run == maxRepairs {
@@ -86,12 +86,20 @@ func (d Driver) play(ctx context.Context, s drills.Scenario, desk *session.Desk,
 		if err := d.repair(ctx, desk, v, assessed, s); err != nil && (run > 0 || !interrupted) {
 			return "", err
 		}
+		if a.Proved = s.IsScripted() && checkScript(ctx, desk.Session, s, settleLimit/2) == nil; a.Proved {
+			break
+		}
 	}
+	return d.summarize(s, a)
+}
+
+// summarize fails unless the attempt passes, and one without any answer does not.
+func (d Driver) summarize(s drills.Scenario, a drills.Attempt) (string, error) {
 	grade := s.Judge(a)
 	if blind := s.Judge(drills.Attempt{Proved: true}); !grade.Passed || blind.Passed { // who only follows the program
 		return "", fmt.Errorf("a correct attempt scores %d points, a blind one %d", grade.Points, blind.Points)
 	}
-	return d.T("cmd.drill.check.right", "name", s.Name, "cause", d.T("diagnosis."+a.Cause+".title"), "procedure", a.Procedure,
+	return d.T("cmd.drill.check.right", "name", s.Name, "cause", s.DescribeAnswer(a.Cause), "procedure", a.Procedure,
 		"d", d.FormatDuration(time.Since(a.At)), "points", grade.Points), nil
 }
 
@@ -213,12 +221,15 @@ func solve(s drills.Scenario, v etcdops.Verdict) (cause, procedure string, err e
 	if len(v.Causes) > 0 {
 		cause = v.Causes[0].ID
 	}
-	if v.Recommended.Procedure == nodeops.ProcedureFixCause || s.Begun.Procedure != "" { // what is left to a person
+	if v.Recommended.Procedure == nodeops.ProcedureFixCause && !s.IsScripted() || s.Begun.Procedure != "" { // what is left to a person
 		procedure = s.Repairs[0]
 	}
 	if !slices.Contains(s.Causes, cause) || !slices.Contains(s.Repairs, procedure) {
 		return "", "", fmt.Errorf("diagnosed %s, %s; the scenario expects %s, %s. %s %s", cause, procedure,
 			strings.Join(s.Causes, " or "), strings.Join(s.Repairs, " or "), msg.New("en").S(v.Headline), msg.New("en").S(v.Recommended.Why))
+	}
+	if s.IsScripted() {
+		cause = s.Script.Changed
 	}
 	return cause, procedure, nil
 }
@@ -226,7 +237,7 @@ func solve(s drills.Scenario, v etcdops.Verdict) (cause, procedure string, err e
 // chooseRepair returns the recommended repair, or the scenario's own where that is left to a person.
 func chooseRepair(s drills.Scenario, v etcdops.Verdict, assessed []workflows.Assessed) backend.PlanRequest {
 	r := backend.PlanRequest{Procedure: v.Recommended.Procedure, Nodes: v.Recommended.Nodes, Recovery: v.Recommended.Recovery}
-	if r.Procedure == nodeops.ProcedureFixCause {
+	if r.Procedure == nodeops.ProcedureFixCause && !s.IsScripted() {
 		r.Procedure = nodeops.Procedure(s.Repairs[0])
 		for _, one := range assessed {
 			if one.Procedure == r.Procedure {

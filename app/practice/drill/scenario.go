@@ -3,8 +3,10 @@ package drill
 import (
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -15,6 +17,7 @@ import (
 	"github.com/novatui/novatui/app/practice/drilltask"
 	"github.com/novatui/novatui/assets"
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 // LoadScenarios reads the scenarios of a folder, or our own.
@@ -97,12 +100,31 @@ func WriteList(c output.Console, all []drills.Scenario, done []drills.Result, as
 	if err := c.WriteTable(t); err != nil {
 		return err
 	}
+	printUnavailable(c, all)
+	return nil
+}
+
+// printUnavailable says which scenarios this machine cannot play, in a line for each reason.
+func printUnavailable(c output.Console, all []drills.Scenario) {
+	var onMachines []string
+	lacking := map[string][]drills.Scenario{} // by how to get the programs
 	for _, s := range all {
-		if len(s.Missing) > 0 {
-			c.PrintWrapped(c.T("task.unavailable", "name", s.Name, "programs", s.Missing))
+		if s.Script.NeedsMachines {
+			onMachines = append(onMachines, s.Name)
+		} else if len(s.Missing) > 0 {
+			lacking[findInstallHint(s).ID] = append(lacking[findInstallHint(s).ID], s)
 		}
 	}
-	return nil
+	for _, hint := range slices.Sorted(maps.Keys(lacking)) {
+		var programs []string
+		for _, s := range lacking[hint] {
+			programs = lists.AppendNew(programs, s.Missing...)
+		}
+		c.PrintWrapped(c.AdvicePrinter().T("drill.unavailable", "names", ListNames(lacking[hint]), "programs", programs, "hint", msg.M(hint)))
+	}
+	if len(onMachines) > 0 {
+		c.PrintWrapped(c.T("drill.needs-machines", "names", onMachines) + ".")
+	}
 }
 
 func formatGrade(c output.Console, g drills.Grade) string {
@@ -139,12 +161,8 @@ func (s Store) WriteReport(c output.Console, folder string, asJSON bool) error {
 func formatReport(c output.Console, r drills.Result, all []drills.Scenario, done []drills.Result) string {
 	var b strings.Builder
 	lang := c.Printer.Lang()
-	var words drills.Text
-	for _, s := range all {
-		if s.Name == r.Drill {
-			words = s.In(lang)
-		}
-	}
+	played, isKnown := lists.Find(all, func(s drills.Scenario) bool { return s.Name == r.Drill })
+	words := played.In(lang)
 	head := "drill.grade.failed"
 	if r.Grade.Passed {
 		head = "drill.grade.passed"
@@ -162,10 +180,13 @@ func formatReport(c output.Console, r drills.Result, all []drills.Scenario, done
 			b.WriteString(output.WrapItem(said, "- ", output.Width) + "\n")
 		}
 	}
-	if words.Debrief != "" {
+	if isKnown {
+		for _, way := range played.CompareWays(r.Attempt, c.FormatDuration) {
+			fmt.Fprintf(&b, "\n%s\n", output.Wrap(c.Printer.S(way), "", output.Width))
+		}
 		fmt.Fprintf(&b, "\n%s\n", output.Wrap(words.Debrief, "", output.Width))
 	}
-	if next, ok := drills.Next(all, done); ok {
+	if next, ok := drills.Next(all, done, false); ok {
 		fmt.Fprintf(&b, "\n%s\n", output.WrapSentence(c.T("cmd.drill.report.next", "name", next.Name, "title", next.In(lang).Title), ""))
 	}
 	return b.String()

@@ -135,8 +135,12 @@ func requireInspection(ctx context.Context, own *session.Session, facts etcdops.
 }
 
 // checkFaults refuses a scenario whose faults do not fit a cluster.
-func checkFaults(s drills.Scenario, facts etcdops.Facts) error {
-	if _, err := staging.Aim(s, facts, findDefaultNodes); err != nil {
+func checkFaults(ctx context.Context, own *session.Session, s drills.Scenario, facts etcdops.Facts) error {
+	_, err := staging.Aim(s, facts, findDefaultNodes)
+	if err == nil && s.IsScripted() && own.WhyNotStaging(facts).Zero() { // Elsewhere no script runs, and the plan refuses.
+		err = staging.NewSite(own, facts).CheckFit(ctx, s.Script)
+	}
+	if err != nil {
 		return fmt.Errorf("%w: %w", engine.ErrRefused, err)
 	}
 	return nil
@@ -150,6 +154,19 @@ func injectFaults(ctx context.Context, own *session.Session, s drills.Scenario, 
 	}
 	if err := requireStaging(own, facts); err != nil {
 		return err
+	}
+	site := staging.NewSite(own, facts)
+	if s.IsScripted() {
+		site, err = awaitRecord(ctx, own)
+	}
+	if err == nil && (s.IsScripted() || staging.HasOwnControlPlane(facts)) {
+		err = site.KeepFiles(ctx, m.Tag, max(0, time.Until(m.Until))+nodeTimerDelay, s.Script)
+	}
+	if err != nil {
+		return err
+	}
+	if s.IsScripted() {
+		return injectScript(ctx, own, site, s)
 	}
 	hits, err := staging.Aim(s, facts, findDefaultNodes)
 	if err == nil {

@@ -98,9 +98,12 @@ func (s Store) Load() (o State, there bool, err error) {
 	return o, true, nil
 }
 
-// Forget removes the record of the open drill.
+// BackupDir returns where the backups go that a trainee saves. They are of the drill's data, and end with it.
+func (s Store) BackupDir() string { return filepath.Join(string(s.Dir), "drill-backups") }
+
+// Forget removes the record of the open drill, and its backups.
 func (s Store) Forget() error {
-	if err := os.Remove(s.file()); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := errors.Join(os.RemoveAll(s.BackupDir()), os.RemoveAll(s.file())); err != nil {
 		return fmt.Errorf("removing the drill state: %w", err)
 	}
 	return nil
@@ -115,13 +118,13 @@ func (s Store) isDataKept(run string) bool {
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
-// KeepData closes a drill on machines without touching them.
+// KeepData cancels the timer on this computer.
 func (s Store) KeepData(m Machines) error {
 	// Without the run's directory, the timer has nothing to roll back either.
 	if err := engine.WriteFile(s.keptFile(m.Run), nil); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("cancelling the drill's timer: %w", err)
 	}
-	return s.Forget()
+	return nil
 }
 
 // IsPractice reports whether a run was practice: drills name their clusters so.

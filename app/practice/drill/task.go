@@ -13,13 +13,20 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 )
 
-// RequirePrograms refuses a scenario that needs a program that is not installed.
+// RequirePrograms refuses a scenario that needs a program that is not installed, or that no lab can play.
 func RequirePrograms(s drills.Scenario) error {
+	if s.Script.NeedsMachines {
+		return msg.WithHint(refuse("drill.needs-machines", "names", []string{s.Name}), msg.M("drill.hint.staging", "name", s.Name))
+	}
 	if len(s.Missing) == 0 {
 		return nil
 	}
+	return msg.WithHint(refuse("task.missing", "name", s.Name, "programs", s.Missing), findInstallHint(s))
+}
+
+func findInstallHint(s drills.Scenario) msg.Msg {
 	needsSame := cmp.Or(s.Task, drills.NamespaceDeleted) // Faults run only programs of Kubernetes, as this task does.
-	return msg.WithHint(refuse("task.missing", "name", s.Name, "programs", s.Missing), msg.M("task."+string(needsSame)+".install"))
+	return msg.M("task." + string(needsSame) + ".install")
 }
 
 // describeStart returns what is shown while the lab of a scenario starts.

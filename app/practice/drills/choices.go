@@ -4,8 +4,6 @@ import (
 	"hash/fnv"
 	"math/rand/v2"
 	"slices"
-
-	"github.com/novatui/novatui/assets/msg"
 )
 
 // Resume and Rollback are answers beside the procedures where somebody has left one half-way.
@@ -26,7 +24,10 @@ var common = []string{
 const quorumLost = "quorum-lost"
 
 // alsoTrue maps a cause to one whose drills it describes just as well, so that it is no fair wrong answer there.
-var alsoTrue = map[string]string{"raft-lost-log": "already-bootstrapped", "already-bootstrapped": "raft-lost-log", "db-corrupt": "snap-missing"}
+var alsoTrue = map[string]string{
+	"raft-lost-log": "already-bootstrapped", "already-bootstrapped": "raft-lost-log", "db-corrupt": "snap-missing",
+	"apiserver-manifest": "images", "controller-manifest": "images", "scheduler-manifest": "images", "images": "apiserver-manifest",
+}
 
 // Choices are the causes that a trainee chooses between. They are the same each time, and a right one has no fixed place.
 func (s Scenario) Choices() []string {
@@ -37,23 +38,17 @@ func (s Scenario) Choices() []string {
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(s.Name))              //nolint:errcheck // it never fails
 	dice := rand.New(rand.NewPCG(h.Sum64(), 1)) //nolint:gosec // an order, no secret
-	others := slices.DeleteFunc(slices.Clone(common), func(c string) bool {
-		return slices.Contains(s.Causes, c) || slices.Contains(s.Causes, alsoTrue[c])
-	})
+	right, others := s.ListAnswers(), slices.Clone(common)
+	if s.IsScripted() {
+		others = slices.Clone(changes)
+	}
+	others = slices.DeleteFunc(others, func(c string) bool { return slices.Contains(right, c) || slices.Contains(right, alsoTrue[c]) })
 	dice.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
-	all := []string{s.Causes[0]}
-	if slices.Contains(s.Causes[1:], quorumLost) { // It is the first answer that comes to mind there, and counts as right.
+	all := []string{right[0]}
+	if slices.Contains(right[1:], quorumLost) { // It is the first answer that comes to mind there, and counts as right.
 		all = append(all, quorumLost)
 	}
 	all = append(all, others[:asked-len(all)]...)
 	dice.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 	return all
-}
-
-// DescribeCause returns a cause as an answer of the quiz. "" stands for a trainee who does not know.
-func DescribeCause(id string) msg.Msg {
-	if id == "stopped-by-supervisor" { // The diagnosis names the variant, and its plain title fits only one of them.
-		return msg.M("drill.answer.stopped")
-	}
-	return titled("diagnosis."+id+".title", id)
 }

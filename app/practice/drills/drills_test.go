@@ -43,12 +43,12 @@ func TestOurDrills(t *testing.T) {
 				}
 			}
 		}
-		for _, cause := range s.Causes {
-			if s.Task == "" && !msg.Known("diagnosis."+cause+".title") {
+		for _, cause := range slices.Concat(s.ListAnswers(), s.Choices()) {
+			if !msg.Known(s.DescribeAnswer(cause).ID) {
 				t.Errorf("%s: no cause is called %s", s.Name, cause)
 			}
 		}
-		if choices := s.Choices(); len(choices) != asked || !slices.Contains(choices, s.Causes[0]) || len(slices.Compact(slices.Sorted(slices.Values(choices)))) != asked {
+		if choices := s.Choices(); len(choices) != asked || !slices.Contains(choices, s.ListAnswers()[0]) || len(slices.Compact(slices.Sorted(slices.Values(choices)))) != asked {
 			t.Errorf("%s gives the choice between %v", s.Name, choices)
 		}
 		if s.Incident != "" {
@@ -118,7 +118,7 @@ func TestHistory(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, _ := Next(all, done)
+		s, _ := Next(all, done, false)
 		return s.Name
 	}
 	for _, step := range []struct {
@@ -153,6 +153,8 @@ func TestBadScenario(t *testing.T) {
 		"task: \"dance\" is not one of":      strings.Replace(good, "faults: [{name: stop}]", "task: dance", 1),
 		"cannot be combined":                 good + "task: starvault-sealed\n",
 		"causes: this task has":              strings.Replace(good, "faults: [{name: stop}]", "task: starvault-sealed", 1),
+		"script: nodes is 0":                 strings.Replace(good, "faults: [{name: stop}]", "script: {inject: x}", 1),
+		"script: changed is":                 strings.Replace(good, "faults: [{name: stop}]", "script: {inject: x, nodes: 1, changed: y}", 1),
 		"wrong type":                         strings.Replace(good, "1", "one", 1),
 	} {
 		_, err := Load(fstest.MapFS{"mine/drill.yaml": {Data: []byte(text)}}, "")
@@ -190,6 +192,15 @@ func TestScenarioInOtherForms(t *testing.T) {
 	} {
 		if got, err := Parse([]byte(form)); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestGuessingTheFixDoesNotPassOnTheControlPlane(t *testing.T) {
+	s := Scenario{Script: Script{Changed: "images"}, Repairs: []string{"fix-cause"}}
+	for cause, want := range map[string]int{"images": 100, "host": 55} {
+		if g := s.Judge(Attempt{Cause: cause, Procedure: "fix-cause", Proved: true}); g.Points != want || g.Passed != (want == 100) {
+			t.Errorf("%s: %+v", cause, g)
 		}
 	}
 }

@@ -29,7 +29,39 @@ type Attempt struct {
 	Lost   int  `json:"lost,omitempty"`
 	// Restarted is set if a member was restarted during a task. There, Proved means solved, and Lost counts objects.
 	Restarted bool `json:"restarted,omitempty"`
+	// BackedUp is set once a new backup was saved after the repair.
+	BackedUp bool `json:"backed_up,omitempty"`
+	// ShortestMS is the estimate in the plan of the best repair; 0 if that was never started.
+	ShortestMS int64 `json:"shortest_ms,omitempty"`
 }
+
+// OwesBackup reports whether the attempt has replaced the cluster's data, which the earlier backups no longer continue.
+func (a Attempt) OwesBackup() bool {
+	return !a.BackedUp && slices.ContainsFunc(a.Runs, func(run string) bool { return slices.Contains([]string{"restore", "rebuild", "salvage"}, run) })
+}
+
+// CompareWays returns the trainee's steps and time, and the shortest way. formatTime words a duration.
+func (s Scenario) CompareWays(a Attempt, formatTime func(time.Duration) string) []msg.Msg {
+	if s.Task != "" {
+		return nil
+	}
+	format := func(ms int64) string {
+		if ms == 0 {
+			return ""
+		}
+		return formatTime(time.Duration(ms) * time.Millisecond)
+	}
+	var steps []msg.Msg
+	for _, run := range a.Runs {
+		steps = append(steps, describeProcedure(run))
+	}
+	return []msg.Msg{
+		msg.M("drill.way.own", "steps", steps, "n", len(steps), "decided", format(a.DecidedMS), "took", format(max(0, a.RecoveredMS-a.DecidedMS))),
+		msg.M("drill.way.shortest", "step", describeProcedure(s.Repairs[0]), "took", format(a.ShortestMS)),
+	}
+}
+
+func describeProcedure(name string) msg.Msg { return titled("ui.procedure."+name, name) }
 
 // Part is one thing that counts.
 type Part struct {
@@ -54,6 +86,8 @@ const (
 	forProof  = 30
 	forCare   = 20
 	perHint   = 10
+	// forGivenChoice replaces forChoice in a drill on the control plane.
+	forGivenChoice = 5
 	// enough is passed. Whoever only follows the program reaches fifty.
 	enough = 60
 )
@@ -67,16 +101,20 @@ func (s Scenario) Judge(a Attempt) Grade {
 		}
 		return p
 	}
-	cause := DescribeCause
-	way := func(name string) msg.Msg { return titled("ui.procedure."+name, name) }
+	cause := s.DescribeAnswer
+	way := describeProcedure
 	if s.Task != "" {
-		cause, way = s.Task.Describe, s.Task.Describe
+		way = s.Task.Describe
+	}
+	answer, choice := forCause, forChoice
+	if s.IsScripted() { // Nearly all of these have the same fix, so one cannot pass without the cause.
+		answer, choice = forCause+forChoice-forGivenChoice, forGivenChoice
 	}
 	var g Grade
 	g.Diagnosis = []Part{
-		given(slices.Contains(s.Causes, a.Cause), forCause, "drill.part.cause", "drill.cause",
-			"said", cause(a.Cause), "right", cause(s.Causes[0])),
-		given(slices.Contains(s.Repairs, a.Procedure), forChoice, "drill.part.choice", "drill.choice",
+		given(slices.Contains(s.ListAnswers(), a.Cause), answer, "drill.part.cause", "drill.cause",
+			"said", cause(a.Cause), "right", cause(s.ListAnswers()[0])),
+		given(slices.Contains(s.Repairs, a.Procedure), choice, "drill.part.choice", "drill.choice",
 			"said", way(a.Procedure), "right", way(s.Repairs[0])),
 	}
 	sum := 0

@@ -82,8 +82,8 @@ func FindBest(done []Result) map[string]Grade {
 }
 
 // Next is what to practise: the easiest scenario that was never passed, else the one that was passed longest ago.
-// It skips those that lack a program.
-func Next(all []Scenario, done []Result) (Scenario, bool) {
+// For a lab, it skips those that lack a program, or need machines.
+func Next(all []Scenario, done []Result, onStaging bool) (Scenario, bool) {
 	passed := map[string]int{} // when, counted from 1
 	for i, r := range done {
 		if r.Grade.Passed {
@@ -92,7 +92,7 @@ func Next(all []Scenario, done []Result) (Scenario, bool) {
 	}
 	best := -1
 	for i, s := range all {
-		if len(s.Missing) == 0 && (best < 0 || passed[s.Name] < passed[all[best].Name]) {
+		if (onStaging || len(s.Missing) == 0 && !s.Script.NeedsMachines) && (best < 0 || passed[s.Name] < passed[all[best].Name]) {
 			best = i
 		}
 	}

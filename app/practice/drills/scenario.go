@@ -37,6 +37,8 @@ type Scenario struct {
 	Faults   []Fault `yaml:"faults"`
 	// Task takes the place of Faults. Causes and Repairs are then answers of its quiz.
 	Task Task `yaml:"task"`
+	// Script takes the place of Faults too.
+	Script Script `yaml:"script"`
 	// Missing are the programs that the task or the faults need and this machine lacks.
 	Missing []string `yaml:"-"`
 	// Begun is a repair that somebody has left half-way.
@@ -171,6 +173,9 @@ func (s Scenario) check() error {
 		if slices.Contains([]string{t.Title, t.Goal, t.Story, t.Debrief}, "") {
 			return fmt.Errorf("text: %s lacks a title, goal, story or debrief", lang)
 		}
+	}
+	if s.IsScripted() {
+		return s.checkScript()
 	}
 	if s.Task != "" {
 		return s.checkTask()

@@ -52,10 +52,10 @@ func TestTaskGrades(t *testing.T) {
 
 func TestNextSkipsDrillsThatLackAProgram(t *testing.T) {
 	all := []Scenario{{Name: "a", Missing: []string{"vault"}}, {Name: "b"}}
-	if s, _ := Next(all, []Result{{Attempt: Attempt{Drill: "b"}, Grade: Grade{Passed: true}}}); s.Name != "b" {
+	if s, _ := Next(all, []Result{{Attempt: Attempt{Drill: "b"}, Grade: Grade{Passed: true}}}, false); s.Name != "b" {
 		t.Errorf("the next drill is %q", s.Name)
 	}
-	if s, found := Next(all[:1], nil); found {
+	if s, found := Next(all[:1], nil, false); found {
 		t.Errorf("the next drill is %q", s.Name)
 	}
 }

@@ -74,6 +74,9 @@ func readBaseline(labDir string) (b baseline, err error) {
 
 // ListFaultPrograms returns the programs of Kubernetes that the faults of a scenario run.
 func ListFaultPrograms(s drills.Scenario) (programs []string) {
+	if s.IsScripted() {
+		return lab.ListKubernetesPrograms()
+	}
 	for _, info := range lab.Faults() {
 		if slices.ContainsFunc(s.Faults, func(f drills.Fault) bool { return f.Name == info.Name }) {
 			programs = append(programs, info.Programs...)

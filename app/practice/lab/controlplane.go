@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,11 +9,15 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/novatui/novatui/app/practice/lab/control"
 	"github.com/novatui/novatui/app/practice/lab/internal/kubeadm"
+	"github.com/novatui/novatui/internal/lists"
 )
 
 const (
@@ -28,8 +33,38 @@ const (
 // planePrograms must be in the supervisor's PATH to install a control plane.
 var planePrograms = []string{kubeadm.APIServer, kubeadm.ControllerManager, kubeadm.Scheduler, kubectl}
 
-// kubeletDropIn has the restart policy of kubeadm's packages: a kubelet that fails is started again for ever.
-const kubeletDropIn = "[Unit]\nStartLimitIntervalSec=0\n\n[Service]\nRestartSec=10\n"
+// ListKubernetesPrograms returns what InstallKubernetes needs in the PATH with which the lab was started.
+func ListKubernetesPrograms() []string { return slices.Clone(planePrograms) }
+
+// HasKubernetesPrograms reports whether they are all in PATH.
+func HasKubernetesPrograms() bool {
+	return lists.All(planePrograms, func(program string) bool {
+		_, err := exec.LookPath(program)
+		return err == nil
+	})
+}
+
+// InstallKubernetes replaces the sample data of a kubeadm lab with a real control plane.
+func (l *Lab) InstallKubernetes(ctx context.Context) error {
+	_, err := l.file.ask(ctx, control.Request{Op: control.OpInstall})
+	return err
+}
+
+// AdminConfig returns the kubeconfig of a lab that has Kubernetes.
+func (l *Lab) AdminConfig() string {
+	return kubeadm.Node{Root: l.NodeRoot(l.NodeNames()[0])}.AdminConfig()
+}
+
+// kubeletDropIn is that of kubeadm's packages: a kubelet that fails is started again for ever, and has flags from a file.
+const kubeletDropIn = `[Unit]
+StartLimitIntervalSec=0
+
+[Service]
+RestartSec=10
+EnvironmentFile=-%[1]s/var/lib/kubelet/kubeadm-flags.env
+ExecStart=
+ExecStart=%[1]s/usr/bin/kubelet --config=%[1]s/var/lib/kubelet/config.yaml $KUBELET_KUBEADM_ARGS
+`
 
 // plane returns the node as a part of a control plane.
 func (n nodeInfo) plane() kubeadm.Node {
@@ -60,7 +95,11 @@ func (s *supervisor) findPlanePrograms() (paths []string, err error) {
 }
 
 // installControlPlane replaces the sample data, and its backups, with those of a real Kubernetes that runs as static pods.
-func (s *supervisor) installControlPlane(ctx context.Context) error {
+func (s *supervisor) installControlPlane(ctx context.Context) (err error) {
+	if s.hasPlane {
+		return nil
+	}
+	defer func() { s.hasPlane = err == nil }()
 	programs, err := s.findPlanePrograms()
 	if err != nil {
 		return err
@@ -78,11 +117,17 @@ func (s *supervisor) installControlPlane(ctx context.Context) error {
 	if err := kubeadm.WriteCredentials(nodes); err != nil {
 		return err
 	}
-	if err := s.startControlPlane(ctx); err != nil {
+	if err := s.startControlPlane(ctx, readRelease(ctx, programs[0])); err != nil {
 		return err
 	}
 	// It fails if a lease is renewed meanwhile.
 	return s.nodes[0].retry(ctx, "taking a snapshot", func(ctx context.Context) error { return s.replaceSnapshot(ctx, time.Now()) })
+}
+
+// readRelease returns the version of a program of Kubernetes, which is the tag of its image.
+func readRelease(ctx context.Context, program string) string {
+	out, _ := exec.CommandContext(ctx, program, "--version").Output() //nolint:gosec // It is about to be run anyway, which shows an error.
+	return cmp.Or(regexp.MustCompile(`v\d+\.\d+\.\d+`).FindString(string(out)), "latest")
 }
 
 func (n *node) installPackages(programs []string, tools string) error {
@@ -99,10 +144,11 @@ func (n *node) installPackages(programs []string, tools string) error {
 			return err
 		}
 	}
-	if err := writeNodeFile(n.path("usr/lib/systemd/system/"+unitKubelet+".d/10-kubeadm.conf"), kubeletDropIn); err != nil {
-		return err
-	}
-	return n.units[unitKubelet].reload()
+	u := n.units[unitKubelet]
+	err := errors.Join(writeNodeFile(n.path("usr/lib/systemd/system/"+unitKubelet+".d/10-kubeadm.conf"), fmt.Sprintf(kubeletDropIn, n.Root)),
+		writeNodeFile(n.path("var/lib/kubelet/kubeadm-flags.env"), `KUBELET_KUBEADM_ARGS="--v=0"`+"\n"), u.reload())
+	u.do(func(m *machine) { m.Restart(newJob()) }) // Otherwise these would be edits that it has not read.
+	return err
 }
 
 // removeSampleData empties etcd, with its history: the sample objects only resemble those of Kubernetes.
@@ -121,16 +167,16 @@ func (s *supervisor) removeSampleData(ctx context.Context) error {
 
 // startControlPlane returns when every API server serves and the controllers have leaders. The first API server creates
 // the default objects alone, as after kubeadm init.
-func (s *supervisor) startControlPlane(ctx context.Context) error {
+func (s *supervisor) startControlPlane(ctx context.Context, release string) error {
 	first := s.nodes[0]
-	if err := first.plane().WriteManifests(kubeadm.APIServer); err != nil {
+	if err := first.plane().WriteManifests(release, kubeadm.APIServer); err != nil {
 		return err
 	}
 	if err := first.retry(ctx, "starting the API server", first.plane().Bootstrap); err != nil {
 		return err
 	}
 	for _, n := range s.nodes {
-		if err := n.plane().WriteManifests(kubeadm.APIServer, kubeadm.ControllerManager, kubeadm.Scheduler); err != nil {
+		if err := n.plane().WriteManifests(release, kubeadm.APIServer, kubeadm.ControllerManager, kubeadm.Scheduler); err != nil {
 			return err
 		}
 	}

@@ -24,7 +24,7 @@ func chainID() string {
 
 // hasImage reports whether a name is that of etcd's image, or of a control-plane program that the node can run.
 func (n *node) hasImage(name string) bool {
-	program := filepath.Base(name)
+	program, _, _ := strings.Cut(filepath.Base(name), ":")
 	_, err := os.Stat(n.path(filepath.Join(imagePath, program)))
 	return name == etcdnode.EtcdImage(version.Version) || strings.HasPrefix(program, "kube-") && err == nil
 }

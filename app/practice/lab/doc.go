@@ -49,7 +49,7 @@
 // runtime (runtime.go) starts plain processes that see the node's files by their whole
 // paths. There are no images, networks or liveness probes.
 //
-// There is no API server either, until the fault year-passed installs a real control plane from
+// There is no API server either, until InstallKubernetes or the fault year-passed installs a real control plane from
 // the programs in PATH (controlplane.go). Its kubelets still run only static pods, and its
 // kubeadm is a stand-in (internal/kubeadm).
 //

@@ -63,11 +63,8 @@ func faultYearPassed(ctx context.Context, s *supervisor, nodes []*node) error {
 	if slices.ContainsFunc(nodes, func(n *node) bool { return n.hasFault(faultNameYearPassed) && n.plane().CheckAPI(ctx) != nil }) {
 		return fmt.Errorf("%w: the certificates have not been renewed yet", ErrBadNodes)
 	}
-	if !s.hasPlane {
-		if err := s.installControlPlane(ctx); err != nil {
-			return err
-		}
-		s.hasPlane = true
+	if err := s.installControlPlane(ctx); err != nil {
+		return err
 	}
 	if err := faultCertExpired(ctx, s, nodes); err != nil { // It needs the kubelets.
 		return err

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -8,6 +9,9 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/spf13/pflag"
+	"go.yaml.in/yaml/v3"
 
 	"github.com/novatui/novatui/internal/ctxio"
 )
@@ -45,7 +49,7 @@ const syncEvery = 100 * time.Millisecond
 func (n *node) manifestDir() string { return n.path("etc/kubernetes/manifests") }
 
 // runKubelet works until its process ends.
-func runKubelet(ctx context.Context, n *node, out io.Writer) int {
+func runKubelet(ctx context.Context, n *node, args []string, out io.Writer) int {
 	k := &kubelet{node: n, out: out, wait: map[string]time.Duration{}, told: map[string]bool{}}
 	if expiry, err := n.plane().ReadKubeletExpiry(); err == nil && time.Now().After(expiry) {
 		k.say("E", "bootstrap.go", `"Unhandled Error" err="part of the existing bootstrap client certificate in %s is expired: %s"`,
@@ -54,9 +58,14 @@ func runKubelet(ctx context.Context, n *node, out io.Writer) int {
 			n.path("etc/kubernetes/bootstrap-kubelet.conf"))
 		return exitFailure
 	}
-	k.say("I", "server.go", `"Kubelet started in standalone mode" staticPodPath=%q`, n.manifestDir())
+	dir, err := readStaticPodPath(args)
+	if err != nil {
+		k.say("E", "run.go", `"command failed" err=%q`, err.Error())
+		return exitFailure
+	}
+	k.say("I", "server.go", `"Kubelet started in standalone mode" staticPodPath=%q`, dir)
 	for {
-		wanted, bad := manifestsIn(n.manifestDir(), n.Name)
+		wanted, bad := manifestsIn(dir, n.Name)
 		for _, err := range bad {
 			k.once("E", "file.go", `"Could not process manifest file" err=%q`, err.Error())
 		}
@@ -65,6 +74,23 @@ func runKubelet(ctx context.Context, n *node, out io.Writer) int {
 			return 0
 		}
 	}
+}
+
+// readStaticPodPath reads the two flags that the stand-in knows, and the one setting.
+func readStaticPodPath(args []string) (string, error) {
+	flags := pflag.NewFlagSet("kubelet", pflag.ContinueOnError)
+	file, _ := flags.String("config", "", ""), flags.Int("v", 0, "")
+	if err := flags.Parse(args); err != nil {
+		return "", fmt.Errorf("failed to parse kubelet flag: %w", err)
+	}
+	var config struct {
+		StaticPodPath string `yaml:"staticPodPath"`
+	}
+	content, err := os.ReadFile(*file)
+	if err = cmp.Or(err, yaml.Unmarshal(content, &config)); err != nil {
+		return "", fmt.Errorf("failed to load kubelet config file, path: %s, error: %w", *file, err)
+	}
+	return config.StaticPodPath, nil
 }
 
 // sync does the next thing for each pod; the runtime's lock is held.

@@ -124,7 +124,7 @@ func (n *node) tool(ctx context.Context, name string, args []string, stdout, std
 	case "ctr":
 		return runCtr(n, args, stdout, stderr)
 	case "kubelet":
-		return runKubelet(ctx, n, stdout)
+		return runKubelet(ctx, n, args, stdout)
 	case "kubeadm":
 		return runKubeadm(n, args, stdout, stderr)
 	case "chronyd":

@@ -39,6 +39,18 @@ func (s *supervisor) handle(ctx context.Context, r control.Request, w *replyWrit
 			return failure(err)
 		}
 		return control.Reply{}
+	case control.OpInstall:
+		s.breakMu.Lock()
+		defer s.breakMu.Unlock()
+		ctx, cancel := context.WithTimeout(ctx, installTime)
+		defer cancel()
+		if err := s.installControlPlane(ctx); err != nil {
+			return failure(err)
+		}
+		return control.Reply{}
+	case control.OpAnimate:
+		s.isAlive.Store(true)
+		return control.Reply{}
 	case control.OpDown:
 		s.down()
 		return control.Reply{}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -73,6 +74,8 @@ type supervisor struct {
 	breakMu sync.Mutex // one fault at a time
 	// hasPlane is set once a control plane is installed. breakMu guards it.
 	hasPlane bool
+	// isAlive asks for the writes of a cluster that is in use.
+	isAlive atomic.Bool
 
 	logMu sync.Mutex
 	logTo io.Writer
@@ -106,7 +109,12 @@ func playSupervisor() int {
 		close(ready)
 		if json.NewEncoder(report).Encode(verdict{}) == nil {
 			_ = report.Close()
+			s.wg.Go(func() {
+				defer s.recovered("heartbeats")
+				s.keepAlive(ctx)
+			})
 			s.untilLeft(ctx)
+			cancel()
 			s.logf("taking the lab down")
 		}
 		s.takeDown()

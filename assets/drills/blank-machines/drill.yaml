@@ -15,7 +15,7 @@ text:
       02:42  oncall  All we have is the backup directory on this machine.
     debrief: >-
       A snapshot alone would not have been enough: the CA, the certificates and etcd's config were lost with
-      the disks. A full backup (novatui snapshot save --full) has them. A rebuild writes those files first,
+      the disks. A full backup (novatui backup --full) has them. A rebuild writes those files first,
       then restores the data, and starts etcd last, so that no empty cluster can start. Writes after the
       backup are lost. Keep full backups off the nodes, and test them with novatui rehearse.
   ru:
@@ -28,6 +28,6 @@ text:
       02:42  oncall  У нас остался только каталог с бэкапом на этой машине.
     debrief: >-
       Одного снапшота не хватило бы: вместе с дисками пропали CA, сертификаты и конфигурация etcd. Они есть
-      в полном бэкапе (novatui snapshot save --full). Сначала на узлы возвращаются эти файлы, затем данные,
+      в полном бэкапе (novatui backup --full). Сначала на узлы возвращаются эти файлы, затем данные,
       и только потом запускается etcd: так не может подняться пустой кластер. Записанное после бэкапа
       потеряно. Храните полные бэкапы вне узлов и проверяйте их командой novatui rehearse.

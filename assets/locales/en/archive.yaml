@@ -1,4 +1,4 @@
-# The WAL archive (novatui snapshot save --follow), and how much a disaster would lose.
+# The WAL archive (novatui backup --follow), and how much a disaster would lose.
 help.flag.follow-wal: "keep running, and copy new WAL entries to the directory"
 help.flag.follow-interval: "for --follow: `TIME` between copies, 1s to 1m"
 help.flag.follow-timer: "also write a service that copies new WAL entries every 20s"
@@ -22,7 +22,6 @@ archive.locked: "another novatui already writes to {{.path}}"
 archive.gone: "{{.path}} was deleted or unmounted"
 archive.platform: "WALs cannot be replayed on the platform {{.platform}}, so --follow is not supported"
 
-archive.timer.remove: "To remove the WAL service later (its archive stays in the directory):"
 
 archive.untrusted: "one of its files is not trusted: {{.why}}"
 archive.unread: "The WAL archive beside the snapshot is not used: {{.why}}"
@@ -47,4 +46,4 @@ archive.loss.snapshot: "at most the writes of the last {{.age}}"
 archive.loss.current: "none (no writes since the snapshot)"
 archive.loss.unknown: "unknown (no backup seen that would survive)"
 archive.unreached: "The WAL no longer reaches back to the last backup, so a restore from it could not replay later writes. Save a new one: `novatui backup`"
-archive.stopped: "The WAL archive has copied nothing since {{.time}}. Check its service, or start it: `novatui snapshot save --follow {{.dir}}`"
+archive.stopped: "The WAL archive has copied nothing since {{.time}}. Check its service, or start it: `novatui backup --follow {{.dir}}`"

@@ -36,7 +36,7 @@ help.novatui.long: |-
   You install nothing on the nodes and need no root login: novatui uses your ssh, and
   sudo may prompt for a password. To read database files it uploads its own agent,
   which opens no port and exits after each request.
-help.flag.cluster: "cluster `FILE`, Ansible inventory or kubeconfig"
+help.flag.cluster: "cluster `FILE` or name, Ansible inventory or kubeconfig"
 help.flag.unit: "`NAME` of etcd's systemd unit, if the nodes run several (etcd-events)"
 help.flag.nodes: "one or more control-plane nodes, instead of a cluster file: `[user@]host[:port],...`"
 help.flag.lang: "output `LANGUAGE`: en or ru (default: from the cluster file, then the locale)"
@@ -203,6 +203,7 @@ help.lab.up.long: |-
   closed.
 
   DIR must be new or empty; without --dir, a temporary directory is created.
+  With --platform kubeadm, the lab runs a real Kubernetes if its programs are in PATH.
 help.flag.new-dir: "new or empty `DIR` for the lab"
 help.flag.spare-of-lab: "number of spare nodes without etcd: `N`"
 help.flag.members-of-lab: "number of members: `N`, 1 to 9"
@@ -275,9 +276,9 @@ help.playback.long: |-
 
 help.report.short: "Print the report of a run"
 help.report.long: |-
-  Print the report of a run as Markdown: the cause, user impact, write downtime, what
-  was verified, changes per node, data loss, remaining tasks, and the locations of
-  renamed data directories.
+  Print the report of an incident as Markdown: its first sign, its cause, how long
+  writes failed, what was lost, each run with its operator, and the clean-up. The
+  details of each run follow. The JSON has only the one run.
 
   RUN defaults to the latest run. --lang selects the language. No connection is made:
   the checks are those made right after the run, and the report notes if there were

@@ -8,7 +8,11 @@ help.status.long: |-
   that novatui changes compares with.
 
   With -o wide, it also prints all evidence, the last changes, the other fixes and the
-  snapshots. The flags, the JSON and the exit statuses are those of diagnose.
+  snapshots. The JSON and the exit statuses are those of diagnose.
+
+  With --all, it prints a row for each cluster file: whether the cluster can be
+  recovered, what would be lost, and its next risk. With --check, the exit status is
+  7 if something needs doing. -o prometheus prints the same as metrics.
 help.backup.short: "Back up etcd to a verified snapshot (same as snapshot save)"
 help.restore.short: "Restore the cluster from a snapshot and the writes after it"
 help.defrag.short: "Defrag the databases: compact and defragment to free space"

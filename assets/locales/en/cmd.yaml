@@ -179,7 +179,7 @@ cmd.confirm.mistyped: "The cluster name does not match. Nothing was changed."
 cmd.confirm.wrong: "--confirm={{.given}} does not match the cluster name ({{.cluster}})"
 
 
-cmd.drill.starting: "Starting a three-member etcd lab and injecting the fault…"
+cmd.drill.starting: "Starting a lab of three etcd members, without an API server, and injecting the fault…"
 cmd.drill.stopping: "Stopping the lab…"
 cmd.drill.col.name: "DRILL"
 cmd.drill.col.level: "LEVEL"

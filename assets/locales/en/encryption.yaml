@@ -43,7 +43,7 @@ command.encryption-config.install: "replace {{.path}}, keeping the old file"
 
 help.flag.encryption-config: "also decrypt with the keys in `FILE`: an EncryptionConfiguration, or an archive with one"
 encryption.file.unreadable: "cannot read keys from {{.path}}: {{.why}}"
-encryption.file.hint: "name the file that kube-apiserver's --encryption-provider-config pointed to, or a node's archive from `novatui snapshot save --full`"
+encryption.file.hint: "name the file that kube-apiserver's --encryption-provider-config pointed to, or a node's archive from `novatui backup --full`"
 encryption.file.no-key: "{{.path}} has no key {{.key}}.{{if .keys}} It has: {{.keys}}.{{end}}"
 encryption.file.wrong-name: "The key {{.other}} in {{.path}} has the right secret, but the data names it {{.key}}. Rename it in a copy of the file."
 encryption.file.wrong-secret: "The key {{.key}} in {{.path}} is wrong: its name matches, but its secret does not decrypt the data."

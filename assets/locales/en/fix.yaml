@@ -66,7 +66,7 @@ fix.kept: "etcd's data is not touched. Any replaced file is kept on its node, in
 fix.way-back: "A rollback puts the files back{{if .held}}, except the manifest of the etcd that must stay down{{end}}. {{if .masks}}It masks again what was unmasked. Other started{{else}}Started{{end}} units and copied images stay."
 fix.guard.fault-returns: "etcd or the API server runs on {{.node}}, and the earlier files can take it down again."
 fix.guard.taken: "This run changes files of the control plane, which cannot be checked against the nodes. Resume it or roll it back where it was started, or plan again: `novatui repair`"
-fix.loop.works: "{{if .repaired}}Repaired{{else}}Nothing to repair{{end}}: etcd is healthy{{if .kubernetes}}, and Kubernetes works.{{else}}. These nodes have no API server, so Kubernetes was not checked.{{end}}{{if .unverified}} Deploys were not verified: controllers that have just started can need a minute.{{end}}"
+fix.loop.works: "{{if .repaired}}Repaired{{else}}Nothing to repair{{end}}: etcd is healthy{{if .kubernetes}}, and Kubernetes works.{{else}}. These nodes have no API server, so Kubernetes was not checked.{{end}}{{if .unverified}} Deploys were not verified{{if .repaired}}: controllers that have just started can need a minute{{end}}.{{end}}"
 fix.loop.waiting: "Diagnosing again while the components start, for up to 90s…"
 fix.loop.stop.by-hand: "Not repaired: novatui cannot run the next step itself. Follow the advice above, then run repair again."
 fix.loop.stop.run: "Not repaired: another run is under way or unfinished. Wait for it, resume it or roll it back, as shown above."

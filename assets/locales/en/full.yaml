@@ -25,8 +25,8 @@ timer.one-node: "the timer would save only the files of {{.node}}"
 timer.hint.one-node: "list all control-plane nodes in --nodes, or create a cluster file and pass it with --cluster: `novatui init --nodes {{.nodes}}`"
 timer.hint.every: "use 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h"
 timer.ask:
-  one: "Write this file? Type yes to continue, anything else to cancel:"
-  other: "Write these files? Type yes to continue, anything else to cancel:"
+  one: "Write and enable this unit? Type yes to continue, anything else to cancel:"
+  other: "Write and enable these units? Type yes to continue, anything else to cancel:"
 timer.unasked: "{{if .batch}}--batch disables prompts{{else}}There is no terminal for a prompt{{end}}, so nothing was written"
 timer.hint.unasked: "--print only shows the units; `--confirm={{.cluster}}` writes them without a prompt"
 timer.there: "{{.path}} already exists with different content"
@@ -35,16 +35,15 @@ timer.odd: "\"{{.given}}\" cannot be used in a systemd unit"
 timer.hint.odd: "choose a path without control characters"
 timer.not-mounted: "Warning: {{.mount}} is listed in /etc/fstab but not mounted. The service saves nothing unless it is mounted."
 timer.root-disk: "Warning: {{.path}} is on the root file system, which snapshots can fill. If a share belongs there, mount it first and run this command again."
-timer.enable: "novatui does not enable the timer. To enable it:"
-timer.linger: "To keep it running while you are logged out:"
-timer.try: "To run it once now and see the result (SSH must work without prompts):"
+timer.enable: "This machine does not run systemd now, so nothing is backed up yet. Once it does, run:"
 
 help.snapshot.install-timer.short: "Schedule snapshots with a systemd timer"
 help.snapshot.install-timer.long: |-
   Write a systemd service and timer that run "novatui snapshot save" on this
   machine: to /etc/systemd/system for root, to ~/.config/systemd/user for others.
-  The units are shown for confirmation first. They are not enabled: the commands
-  to enable them are printed.
+  Another timer rehearses the newest backup every week. The units are shown for
+  confirmation first. Then they are enabled, and the command waits for the first
+  backup and its rehearsal.
 
   One snapshot is always taken at 04:00 local time. Snapshots reach back
   seven days, as in Nova's backup job; --keep changes that. See the help of

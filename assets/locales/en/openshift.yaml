@@ -194,7 +194,7 @@ proof.backup-snapshot.detail: "{{.path}}, revision {{.revision}}"
 proof.backup-archive: "its archive has all four manifests"
 
 guard.platform.title: "procedure must match the platform"
-guard.platform.only-openshift: "this procedure is only for OpenShift{{if .backup}}. To back up this cluster: `novatui snapshot save --full ./`{{end}}"
+guard.platform.only-openshift: "this procedure is only for OpenShift{{if .backup}}. To back up this cluster: `novatui backup --full ./`{{end}}"
 guard.no-podman: "{{.node}} has no podman in root's PATH, and {{.script}} needs it. Check on the node: `sudo podman version`"
 guard.lacks: "{{.node}} has no {{.program}}, which every OpenShift control-plane node should have"
 guard.operators-listen.title: "operators must be reachable"

@@ -91,7 +91,7 @@ step.etcd-unmask.done: "Unmasked etcd on {{.node}}"
 step.etcd-unmask.why: "This is its state before the run."
 step.etcd-unmask.fail: "Fix the cause, then resume."
 rebuild.backup.other: "{{.path}} has no node archives beside it. The newest full backup in that directory is older: `novatui rebuild {{.other}}`"
-rebuild.backup.not-full: "{{.path}} is only a snapshot: it has no node archives (master_files_*.tar.gz) beside it, and so no PKI or config. Copy the entire directory that `novatui snapshot save --full` wrote"
+rebuild.backup.not-full: "{{.path}} is only a snapshot: it has no node archives (master_files_*.tar.gz) beside it, and so no PKI or config. Copy the entire directory that `novatui backup --full` wrote"
 rebuild.backup.two-clusters: "{{.path}} and {{.other}} have different CAs: they are of two clusters"
 rebuild.backup.same-member: "{{.path}} and {{.other}} are of the same member: move one of them out of the directory"
 rebuild.archive.changed: "{{.path}} has changed since the plan was made"
@@ -191,7 +191,7 @@ command.rebuild-remove: "move the files that the run wrote to {{.path}}"
 help.rebuild.short: "Rebuild reinstalled nodes from a full backup"
 help.rebuild.long: |-
   Rebuild control-plane nodes that have only the operating system and the
-  packages. BACKUP is the directory that "novatui snapshot save --full" wrote
+  packages. BACKUP is the directory that "novatui backup --full" wrote
   to, which stands for its newest full backup, or a snapshot in it. The nodes
   need their old addresses and hostnames.
 

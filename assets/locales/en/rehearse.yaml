@@ -24,6 +24,7 @@ help.rehearse.long: |-
   DIR stands for its newest intact snapshot.
   Without FILE, a snapshot is taken from the cluster first. For the snapshot of a full
   backup, the report also says whether its archives are enough for "novatui rebuild".
+  A WAL archive beside it is replayed first. "novatui status" shows the last result.
 
   To verify a signed report, list the public key of the expected signer in a file,
   and run "ssh-keygen -Y verify" as in the examples. It fails for any other key.

@@ -2,7 +2,7 @@
 threat.drill: "A drill broke {{.node}} on purpose. Anything written to the cluster now is lost when you end it: `novatui drill undo`"
 threat.disk: "The disk for {{.path}} on {{.node}} is {{.percent}}% full. Free space now: etcd exits when it fills up."
 threat.quota: "The database on {{.node}} is at {{.percent}}% of its quota. At 100% etcd rejects all writes. Defrag (compact and defragment) before then: `novatui plan defrag`"
-threat.cert: "The certificate {{.path}} on {{.node}} expires on {{.date}}. Renew it before then."
+threat.cert: "The certificate {{.path}} on {{.node}} expires on {{.date}}. Renew it before then.{{if .more}} Others there that expire soon: {{.more}}.{{end}}"
 threat.peer-url: "{{.member}} on {{.node}} has peer URL {{.own}} in its config but {{.known}} in the member list. etcd reads that value only on bootstrap: set initial-advertise-peer-urls (ETCD_INITIAL_ADVERTISE_PEER_URLS) to `{{.known}}` before you rejoin the member or restore."
 threat.settings: "etcd's config on {{.node}} is unreadable ({{.path}}). etcd still runs with the config it started with: check the file before a restart."
 threat.two: "With two members, losing either stops writes. Add a third."

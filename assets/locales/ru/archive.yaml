@@ -1,4 +1,4 @@
-# Архив WAL (novatui snapshot save --follow) и оценка потерь при аварии.
+# Архив WAL (novatui backup --follow) и оценка потерь при аварии.
 help.flag.follow-wal: "не завершаться и копировать новые записи WAL в каталог"
 help.flag.follow-interval: "для --follow: интервал копирования, `TIME`: от 1s до 1m"
 help.flag.follow-timer: "добавить службу, которая каждые 20 с копирует новые записи WAL"
@@ -22,7 +22,6 @@ archive.locked: "в {{.path}} уже пишет другой novatui"
 archive.gone: "каталог {{.path}} удалён или отмонтирован"
 archive.platform: "на платформе {{.platform}} WAL воспроизвести нельзя, поэтому --follow не поддерживается"
 
-archive.timer.remove: "Чтобы потом удалить службу WAL (архив останется в каталоге):"
 
 archive.untrusted: "одному из его файлов нельзя доверять: {{.why}}"
 archive.unread: "Архив WAL рядом со снапшотом не используется: {{.why}}"
@@ -47,4 +46,4 @@ archive.loss.snapshot: "записи не более чем за {{.age}}"
 archive.loss.current: "ничего (после снапшота записей не было)"
 archive.loss.unknown: "неизвестно (не видно копии, которая уцелеет)"
 archive.unreached: "На последний бэкап уже нельзя накатить WAL. Сохраните новый: `novatui backup`"
-archive.stopped: "Архив WAL не пополняется с {{.time}}. Проверьте его службу или запустите: `novatui snapshot save --follow {{.dir}}`"
+archive.stopped: "Архив WAL не пополняется с {{.time}}. Проверьте его службу или запустите: `novatui backup --follow {{.dir}}`"

@@ -189,7 +189,7 @@ cmd.confirm.mistyped: "Имя кластера не совпадает. Ниче
 cmd.confirm.wrong: "--confirm={{.given}} не совпадает с именем кластера ({{.cluster}})"
 
 
-cmd.drill.starting: "Запускаем стенд из трёх участников etcd и вносим неисправность…"
+cmd.drill.starting: "Запускаем стенд из трёх участников etcd, без API-сервера, и вносим неисправность…"
 cmd.drill.stopping: "Останавливаем стенд…"
 cmd.drill.col.name: "ТРЕНИРОВКА"
 cmd.drill.col.level: "УРОВЕНЬ"

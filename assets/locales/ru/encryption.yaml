@@ -43,7 +43,7 @@ command.encryption-config.install: "заменить {{.path}}, сохранив
 
 help.flag.encryption-config: "расшифровывать и ключами из `FILE`: это EncryptionConfiguration или архив с ним"
 encryption.file.unreadable: "не удалось прочитать ключи из {{.path}}: {{.why}}"
-encryption.file.hint: "укажите файл из флага --encryption-provider-config у kube-apiserver или архив узла из `novatui snapshot save --full`"
+encryption.file.hint: "укажите файл из флага --encryption-provider-config у kube-apiserver или архив узла из `novatui backup --full`"
 encryption.file.no-key: "В {{.path}} нет ключа {{.key}}.{{if .keys}} Там есть: {{.keys}}.{{end}}"
 encryption.file.wrong-name: "У ключа {{.other}} в {{.path}} верный secret, но в данных он называется {{.key}}. Переименуйте его в копии файла."
 encryption.file.wrong-secret: "Ключ {{.key}} в {{.path}} не подходит: имя совпадает, но его secret не расшифровывает данные."

@@ -194,7 +194,7 @@ proof.backup-snapshot.detail: "{{.path}}, ревизия {{.revision}}"
 proof.backup-archive: "в его архиве есть все четыре манифеста"
 
 guard.platform.title: "процедура должна подходить платформе"
-guard.platform.only-openshift: "эта процедура только для OpenShift{{if .backup}}. Бэкап этого кластера: `novatui snapshot save --full ./`{{end}}"
+guard.platform.only-openshift: "эта процедура только для OpenShift{{if .backup}}. Бэкап этого кластера: `novatui backup --full ./`{{end}}"
 guard.no-podman: "на {{.node}} в PATH у root нет podman, а он нужен для {{.script}}. Проверьте на узле: `sudo podman version`"
 guard.lacks: "на {{.node}} нет {{.program}}, хотя он должен быть на каждом узле control plane в OpenShift"
 guard.operators-listen.title: "операторы должны быть доступны"

@@ -95,7 +95,7 @@ step.etcd-unmask.done: "На {{.node}} снята маскировка etcd"
 step.etcd-unmask.why: "Так было до операции."
 step.etcd-unmask.fail: "Устраните причину и продолжите операцию."
 rebuild.backup.other: "Рядом с {{.path}} нет архивов узлов. Последний полный бэкап в этом каталоге старше: `novatui rebuild {{.other}}`"
-rebuild.backup.not-full: "{{.path}} — только снапшот: рядом нет архивов узлов (master_files_*.tar.gz), а значит, нет PKI и конфигурации. Скопируйте весь каталог, который записала команда `novatui snapshot save --full`"
+rebuild.backup.not-full: "{{.path}} — только снапшот: рядом нет архивов узлов (master_files_*.tar.gz), а значит, нет PKI и конфигурации. Скопируйте весь каталог, который записала команда `novatui backup --full`"
 rebuild.backup.two-clusters: "В {{.path}} и {{.other}} разные CA: это архивы двух кластеров"
 rebuild.backup.same-member: "{{.path}} и {{.other}} относятся к одному участнику: уберите один из них из каталога"
 rebuild.archive.changed: "Файл {{.path}} изменился после составления плана"
@@ -195,7 +195,7 @@ command.rebuild-remove: "перенести записанные операци�
 help.rebuild.short: "Развернуть переустановленные узлы из полного бэкапа"
 help.rebuild.long: |-
   Восстанавливает узлы control plane, на которых есть только ОС и пакеты. BACKUP —
-  каталог, куда писала команда "novatui snapshot save --full", или снапшот в нём.
+  каталог, куда писала команда "novatui backup --full", или снапшот в нём.
   Из каталога берётся последний полный бэкап. Узлам нужны прежние адреса и имена.
 
   Если чисты все узлы, каждый получает PKI и конфигурацию, затем данные etcd из

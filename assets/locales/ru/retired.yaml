@@ -58,3 +58,5 @@ rebuild.stage.pods: "Запустить остальные статически�
 threat.node-silent-symptom: "Эти узлы перестали сообщать статус в Kubernetes: {{.nodes}}. На них не работает etcd или API-сервер, и kubelet может молчать из-за этого. Сначала исправьте это; узлы не удаляйте."
 plane.flag-removed.title: "устаревший флаг {{.name}}"
 plane.flag-removed.why: "{{.name}} завершается, потому что флаг --{{.flag}} убран из Kubernetes, но остался в {{.path}}. Другой флаг вместо него не нужен."
+plane.flag-typo.title: "неизвестный флаг {{.name}}"
+plane.flag-typo.why: "{{.name}} завершается из-за неизвестного флага --{{.flag}} в {{.path}}, строка {{.line}}. Похоже на опечатку в --{{.meant}}."

@@ -35,7 +35,7 @@ const (
 	Issue Kind = "issue"
 	// Unregister deletes the webhook's configuration Path, which is an object as kubectl names it, and keeps it as a file.
 	Unregister Kind = "unregister"
-	// DeleteLogs deletes the rotated logs Args.
+	// DeleteLogs deletes the rotated logs Args, unless one has changed after the Unix time Old.
 	DeleteLogs Kind = "delete-logs"
 	// SwapOff turns all swap off.
 	SwapOff Kind = "swap-off"

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	core "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/yaml"
 
 	"github.com/novatui/novatui/etcdops/controlplane"
@@ -110,7 +111,7 @@ func mirror(t *testing.T, manifest string) MirrorPod {
 	c := &pod.Spec.Containers[0]
 	c.TerminationMessagePath, c.TerminationMessagePolicy = core.TerminationMessagePathDefault, core.TerminationMessageReadFile
 	c.LivenessProbe.SuccessThreshold, c.StartupProbe.SuccessThreshold, c.Ports[0].HostPort = 1, 1, c.Ports[0].ContainerPort
-	return MirrorPod{pod}
+	return MirrorPod{pod: pod}
 }
 
 func decodePod(t *testing.T, manifest string) (pod core.Pod) {
@@ -255,6 +256,61 @@ func TestUpgradeKeepsWhatWasAddedAndLosesWhatIsRejected(t *testing.T) {
 	got := decodePod(t, n.read(file)).Spec.Containers[0]
 	if !slices.Contains(got.Command, "--own-token="+secret) || !slices.Contains(got.Command, "--feature-gates=Kept=true") || !strings.HasSuffix(got.Image, "v1.34.3") {
 		t.Errorf("got %s with %q", got.Image, got.Command)
+	}
+}
+
+func TestRecentDropInIsSuspectOnlyWhileItsUnitFails(t *testing.T) {
+	t.Parallel()
+	n := newTestNode(t)
+	const dropIns = "/etc/systemd/system/kubelet.service.d/"
+	n.write(dropIns+"10-kubeadm.conf", "[Service]\nRestart=always\n")
+	n.write(dropIns+"20-own.conf", "[Service]\nEnvironment=TOKEN="+secret+"\n")
+	for _, c := range []struct {
+		state string
+		age   time.Duration
+		want  int
+	}{{"failed", time.Hour, 1}, {"failed", 25 * time.Hour, 0}, {"active", time.Hour, 0}, {"inactive", time.Hour, 0}} {
+		plane := controlplane.Node{Kubelet: controlplane.Unit{Name: "kubelet.service", Active: c.state}, Components: []controlplane.Component{{}}}
+		s, err := Read(n.Context(), localConn{}, Node{Host: nodeops.NodeFacts{Root: n.root}, Plane: plane})
+		testkit.Must(t, err)
+		s.now = s.now.Add(c.age)
+		changes := s.Compare(Elsewhere{}, []string{controlplane.Kubelet})
+		if stored, _ := json.Marshal(changes); len(changes) != c.want || strings.Contains(string(stored), secret) || strings.Contains(string(stored), "10-kubeadm") {
+			t.Errorf("%s after %s: got %s", c.state, c.age, stored)
+		}
+	}
+}
+
+func TestPodThatWasOnlyAStandbyHasNotServed(t *testing.T) {
+	t.Parallel()
+	const name = controlplane.ControllerManager
+	n := newTestNode(t)
+	edited := strings.Replace(n.manifests[name], "    - "+name+"\n", "    - "+name+"\n    - --cluster-cidr=192.0.2.0/24\n", 1)
+	n.write(locateManifest(name), edited)
+	crash := controlplane.Attempt{Component: name, Exited: true, Restarts: 2, Log: []controlplane.LogLine{{Text: "out of range"}}}
+	for _, c := range []struct {
+		attempt controlplane.Attempt
+		age     time.Duration
+		want    int
+	}{{crash, time.Hour, 1}, {crash, 25 * time.Hour, 0}, {controlplane.Attempt{Component: name}, time.Hour, 0}} {
+		s, pod := n.survey(controlplane.Details{Attempts: []controlplane.Attempt{c.attempt}}), mirror(t, edited)
+		pod.earlier, pod.pod.CreationTimestamp.Time, s.node.Plane.Read.Status = new(mirror(t, n.manifests[name])), s.now.Add(-c.age), 200
+		if changes := s.Compare(Elsewhere{Pods: map[string]MirrorPod{name: pod}}, nil); len(changes) != c.want || c.want > 0 && changes[0].IsLast {
+			t.Errorf("%+v after %s: got %+v", c.attempt, c.age, changes)
+		}
+	}
+}
+
+func TestIssuingConfigHasNoOtherKeys(t *testing.T) {
+	t.Parallel()
+	const kept = "apiServer:\n  certSANs:\n  - api.example\napiVersion: kubeadm.k8s.io/v1beta4\ncontrolPlaneEndpoint: api.example:6443\n" +
+		"etcd:\n  local: {}\nkind: ClusterConfiguration\nkubernetesVersion: v1.34.3\nnetworking:\n  dnsDomain: own.local\n"
+	config := core.ConfigMap{Data: map[string]string{"ClusterConfiguration": kept + "scheduler: {extraArgs: [{name: a, value: " + secret + "}]}\n"}}
+	raw, err := config.Marshal()
+	stored, wrapErr := (&runtime.Unknown{Raw: raw}).Marshal()
+	testkit.Must(t, err, wrapErr)
+	if got := ParseIssuingConfig(append([]byte("k8s\x00"), stored...)); got != kept {
+		t.Errorf("got:\n%s", got)
 	}
 }
 

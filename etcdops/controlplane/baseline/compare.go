@@ -16,8 +16,8 @@ import (
 type Elsewhere struct {
 	// Pods has the mirror pod with which each component last served.
 	Pods map[string]MirrorPod
-	// KubeletConfig is the text in the ConfigMap of that name.
-	KubeletConfig string
+	// KubeletConfig is the text in the ConfigMap of that name, and IssuingConfig a part of that in kubeadm-config.
+	KubeletConfig, IssuingConfig string
 	// Peer is a node that works, and Translation turns its texts into this node's.
 	Peer        *Survey
 	Translation controlplane.Translation
@@ -42,7 +42,7 @@ func (s *Survey) Compare(other Elsewhere, suspects []string) []change.File {
 	for _, e := range s.listAllEntries() {
 		f, exists := s.files[e.path]
 		switch {
-		case !exists && !slices.Contains(s.missing, e.path): // It could not be read.
+		case !exists && s.missing[e.path].IsZero(): // It could not be read.
 		case e.kind != config || exists && f.text == nil:
 			changes = append(changes, s.compareByHash(e)...)
 		default:
@@ -59,7 +59,7 @@ func (s *Survey) Compare(other Elsewhere, suspects []string) []change.File {
 func (s *Survey) describe(e entry) change.File {
 	f, exists := s.files[e.path]
 	return change.File{
-		Path: e.path, Program: e.program, Changed: s.toOperatorTime(f.changed), Access: f.access, IsUnusable: !exists,
+		Path: e.path, Program: e.program, Changed: s.toOperatorTime(cmp.Or(f.changed, s.missing[e.path])), Access: f.access, IsUnusable: !exists,
 		Unread: e.kind == config && !e.isManifest() && s.isUnread(e.program, f),
 	}
 }
@@ -103,14 +103,32 @@ func (s *Survey) findServed(e entry, other Elsewhere) (version, bool) {
 		return own, isRecorded && hasOwn
 	}
 	// The record has the text as it was. One with another pod is outdated, unless etcd's data is, as after a restore.
+	isDisproved := s.isDisproved(e, pod)
+	if isDisproved {
+		pod = *pod.earlier
+	}
 	mirrored := pod.render(e.program)
-	if own.isLast = isSamePod(own.text, mirrored); isRecorded && hasOwn && (own.isLast || r.served.After(pod.created())) {
+	if own.isLast = isSamePod(own.text, mirrored); isRecorded && hasOwn && (own.isLast || r.served.After(pod.created()) && !isDisproved) {
+		own.isLast = own.isLast && !isDisproved
 		return own, true
 	}
-	own.isLast = true
+	own.isLast = !isDisproved
 	own.text, own.source, own.served, own.access = mirrored, change.FromMirrorPod, s.toOperatorTime(pod.created()), change.Access{}
 	return own, true
 }
+
+// isDisproved reports whether a controller's new pod has only been ready as a standby. It passes its probes without
+// reaching the API, and reads most of its settings once it leads. Its log is collected only while it is down or has no leader.
+func (s *Survey) isDisproved(e entry, pod MirrorPod) bool {
+	current, _ := s.findText(e.path)
+	attempt, _ := s.node.Plane.Attempt(e.program)
+	isController := e.program == controlplane.ControllerManager || e.program == controlplane.Scheduler
+	fails := (!attempt.Exited || attempt.Restarts > 0) && len(attempt.Log) > 0 && s.node.Plane.Read.OK()
+	return isController && fails && pod.earlier != nil && s.now.Sub(pod.created()) < recently && isSamePod(current.text, pod.render(e.program))
+}
+
+// recently is how long a change stays suspect for its age alone.
+const recently = 24 * time.Hour
 
 func (s *Survey) compareWithServed(e entry, other Elsewhere) []change.File {
 	if served, ok := s.findServed(e, other); ok {
@@ -135,13 +153,20 @@ func (s *Survey) compareWithServed(e entry, other Elsewhere) []change.File {
 func (s *Survey) compareWithOthers(e entry, other Elsewhere) []change.File {
 	current, _ := s.findText(e.path)
 	errors := s.node.Plane.ListErrors(e.program)
+	if e.program == controlplane.Kubelet && s.node.Plane.Kubelet.Up() { // It has accepted its config, and logs about its pods.
+		errors = s.node.Plane.ListErrors(s.node.Plane.Runtime.Program())
+	}
 	served, hasServed := s.findServed(e, other)
 	var versions []version
 	if merged, isUpgraded := s.mergeUpgrade(e, current.text, served); isUpgraded {
-		merged.text = takeOutRejected(e.program, merged.text, errors)
+		merged.text = takeOutRejected(e, merged.text, errors)
 		versions = append(versions, merged)
 	}
-	versions = append(versions, version{text: takeOutRejected(e.program, current.text, errors), source: change.FromError})
+	corrected := usePresentSandbox(current.text, s.node.Plane.Details.SandboxImages, errors)
+	if corrected == current.text {
+		corrected = takeOutRejected(e, current.text, errors)
+	}
+	versions = append(versions, version{text: corrected, source: change.FromError})
 	if !hasServed {
 		versions = append(versions, s.listUnproven(e, other)...)
 	}
@@ -151,7 +176,23 @@ func (s *Survey) compareWithOthers(e entry, other Elsewhere) []change.File {
 			changes = append(changes, s.diff(e, v)...)
 		}
 	}
+	if !hasServed && s.isRecentExtra(e) {
+		c := s.describe(e)
+		c.Kind, c.Source, c.Basis.Sum, c.Edits = change.Added, change.FromAge, current.referenceSum, listEdits(e, current.text, version{})
+		changes = append(changes, c)
+	}
 	return changes
+}
+
+// extraFile matches the files that a unit starts without: an operator's drop-in, and the kubelet's extra flags.
+var extraFile = regexp.MustCompile(`/etc/(systemd/system/(kubelet|containerd|crio)\.service\.d/[^/]+|(default|sysconfig)/kubelet)$`)
+
+// isRecentExtra reports whether such a file was written within a day, and its unit fails. systemd retries it every
+// few seconds, so a start without the file is no coincidence.
+func (s *Survey) isRecentExtra(e entry) bool {
+	f, plane := s.files[e.path], s.node.Plane
+	fails := func(u controlplane.Unit) bool { return e.program == u.Program() && u.Down() && !u.Stopped() }
+	return (fails(plane.Kubelet) || fails(plane.Runtime)) && extraFile.MatchString(e.path) && !strings.HasSuffix(e.path, "/10-kubeadm.conf") && f.text != nil && s.now.Sub(f.changed) < recently
 }
 
 // listUnproven returns the versions that stand in for one that has served, the best first. One that is missing has no text.

@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"path"
@@ -18,7 +19,11 @@ import (
 )
 
 // MirrorPod is a static pod as etcd has it.
-type MirrorPod struct{ pod core.Pod }
+type MirrorPod struct {
+	pod core.Pod
+	// earlier is the one that it has replaced; nil if that is gone.
+	earlier *MirrorPod
+}
 
 // takeoverTime is how long a new controller manager or scheduler waits for the lease of the old one.
 const takeoverTime = 15 * time.Second
@@ -26,20 +31,14 @@ const takeoverTime = 15 * time.Second
 // ChooseMirrorPod returns the last of some pods that has served. They are as etcd stores them, and each was ready. A controller
 // is ready without doing its job, so for one whose lease is idle, ledUntil says when that was last renewed.
 func ChooseMirrorPod(stored [][]byte, ledUntil time.Time) (MirrorPod, bool) {
-	for _, value := range slices.Backward(stored) {
-		var m MirrorPod
+	var last *MirrorPod
+	for _, value := range stored {
+		m := MirrorPod{earlier: last}
 		if etcddb.ReadObject(value, &m.pod) && len(m.pod.Spec.Containers) > 0 && (ledUntil.IsZero() || ledUntil.Sub(m.created()) > takeoverTime) {
-			return m, true
+			last = &m
 		}
 	}
-	return MirrorPod{}, false
-}
-
-// ParseKubeletConfig returns the text in the ConfigMap kubelet-config, as etcd stores it.
-func ParseKubeletConfig(stored []byte) string {
-	var m core.ConfigMap
-	etcddb.ReadObject(stored, &m)
-	return m.Data["kubelet"]
+	return *cmp.Or(last, &MirrorPod{}), last != nil
 }
 
 func (m MirrorPod) created() time.Time { return m.pod.CreationTimestamp.UTC() }

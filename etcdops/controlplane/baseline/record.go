@@ -65,8 +65,8 @@ func (s *Survey) locateCopy(r recorded) string {
 	return s.node.Host.Root + script.Dir + "/baseline/files/" + r.sum
 }
 
-// settleTime is how long a program must have run before its files count as working. Most that fail do so at once.
-const settleTime = 30 * time.Second
+// SettleTime is how long a program must have run before its files count as working. Most that fail do so at once.
+const SettleTime = 30 * time.Second
 
 // Record writes the node's record. The caller has seen the node serve. A program that has not been shown to work with
 // all its files keeps its earlier entries.
@@ -113,14 +113,14 @@ func (s *Survey) buildIndex() []recorded {
 // manifest at once, so one that was only touched is as good as before.
 func (s *Survey) hasProven(program string) bool {
 	started, runs := s.started[program]
-	if program != change.Host && (!runs || s.now.Sub(started) < settleTime) {
+	if program != change.Host && (!runs || s.now.Sub(started) < SettleTime) {
 		return false
 	}
 	return !slices.ContainsFunc(s.listAllEntries(), func(e entry) bool {
 		earlier, has := s.findRecorded(e)
 		f := s.files[e.path]
-		// When a file was deleted is unknown, and so is whether the program has started since.
-		isGone := has && slices.Contains(s.missing, e.path) && started.Before(earlier.served)
+		// When exactly a file was deleted is unknown, and so is whether the program has started since.
+		isGone := has && !s.missing[e.path].IsZero() && started.Before(earlier.served)
 		return e.program == program && e.kind == config && (isGone || s.isUnread(program, f) && f.sum != earlier.sum)
 	})
 }

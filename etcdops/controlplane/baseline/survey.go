@@ -36,7 +36,8 @@ type Survey struct {
 	entries []entry
 	record  []recorded
 	files   map[string]file
-	missing []string
+	// missing has when the directory of each such file has last changed.
+	missing map[string]time.Time
 	// copies has the path of the copy beside a file, and backup is kubeadm's directory of earlier manifests.
 	copies map[string]string
 	backup string
@@ -70,7 +71,7 @@ func parseSurvey(out []byte, n Node) (*Survey, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading the control plane's files: %w", err)
 	}
-	s := &Survey{node: n, started: map[string]time.Time{}, files: map[string]file{}, copies: map[string]string{}}
+	s := &Survey{node: n, started: map[string]time.Time{}, files: map[string]file{}, missing: map[string]time.Time{}, copies: map[string]string{}}
 	for _, section := range sections {
 		s.addSection(section)
 	}
@@ -86,8 +87,6 @@ func (s *Survey) addSection(section controlplane.Section) {
 		if age, err := strconv.ParseInt(strings.TrimSpace(values["age"]), 10, 32); err == nil {
 			s.started[section.Arg] = s.now.Add(-time.Duration(age) * time.Second)
 		}
-	case "missing":
-		s.missing = section.Quoted
 	case "backup":
 		s.backup = section.Arg
 	case "text":
@@ -120,6 +119,9 @@ func (s *Survey) addLine(section controlplane.Section, line string) {
 			f.sum = sum
 			s.files[name] = f
 		}
+	case "missing":
+		changed, name, _ := strings.Cut(line, " ")
+		s.missing[name] = parseTime(changed)
 	case "copy":
 		s.copies[section.Arg] = line
 	}

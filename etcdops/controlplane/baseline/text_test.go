@@ -65,12 +65,51 @@ func TestWhatAnErrorNamesIsTakenOut(t *testing.T) {
 		{controlplane.APIServer, "- --service-cluster-ip-range=x\n", `--service-cluster-ip-range is invalid`, "- --service-cluster-ip-range=x\n"},
 		{controlplane.Kubelet, `ARGS="--network-plugin=cni --v=2"`, "unknown flag: --network-plugin", `ARGS=" --v=2"`},
 		{controlplane.Kubelet, `ARGS="--confg=/c"`, "unknown flag: --confg", `ARGS="--config=/c"`},
+		{controlplane.Kubelet, `ARGS="--config=/c --confg=/d"`, "unknown flag: --confg", `ARGS="--config=/c "`},
+		{controlplane.APIServer, "- --authorisation-mode=RBAC\n", "unknown flag: --authorisation-mode", "- --authorization-mode=RBAC\n"},
+		{"containerd", "SystemdCgroup = True\n", "failed to load TOML: /c.toml: (1, 17): no value", "SystemdCgroup = true\n"},
 		{controlplane.Kubelet, `ARGS="--v=2"`, "Flag --v has been deprecated", `ARGS="--v=2"`},
 		{controlplane.Kubelet, "featureGates:\n  Old: true\nOld: 1\n", "unrecognized feature gate: Old", "featureGates:\nOld: 1\n"},
 	} {
-		if got := takeOutRejected(c.program, c.text, []string{c.message}); got != c.want {
+		if got := takeOutRejected(entry{config, c.program, "/c.toml"}, c.text, []string{c.message}); got != c.want {
 			t.Errorf("%q with %q became %q", c.text, c.message, got)
 		}
+	}
+}
+
+func TestSettingThatAnErrorNamesIsTakenOut(t *testing.T) {
+	const toml = "version = 2\nroot = \"/srv/cri\"\n[plugins]\n  snapshotter = \"zfs\"\n  image = \"registry.example/pause:9\"\n  list = [\n  ]\n"
+	const yaml = "staticPodPath: /etc/pods\nmaxPods: many\nevictionHard:\n  nodefs.available: 1\n"
+	for _, c := range []struct{ program, file, text, message, gone string }{
+		{"containerd", "/c.toml", toml, `failed to find snapshotter "zfs"`, "snapshotter"},
+		{"containerd", "/c.toml", toml, `failed to get "registry.example/pause:9"`, "image"},
+		{"containerd", "/c.toml", toml, "failed to load TOML: /c.toml: (4, 17): no value", "snapshotter"},
+		{"containerd", "/c.toml", toml, "failed to unmarshal TOML at row 5 column 3", "image"},
+		{"containerd", "/c.toml", toml, "failed to unmarshal TOML at row 6 column 3", ""},
+		{"containerd", "/c.toml", toml, "skip loading plugin zfs", ""},
+		{"containerd", "/c.toml", toml, "mkdir /srv/cri: read-only file system", ""},
+		{controlplane.Kubelet, "/c.yaml", yaml, "cannot unmarshal string into KubeletConfiguration.maxPods of type int32", "maxPods"},
+		{controlplane.Kubelet, "/c.yaml", yaml, "/other.yaml: yaml: line 2: did not find expected key", ""},
+		{controlplane.Kubelet, "/c.yaml", yaml, "staticPodPath /etc/pods does not exist, and evictionHard is wrong", ""},
+		{controlplane.Kubelet, "/c.yaml", "healthzBindAddress: 127.0.0.1\n", "dial 127.0.0.1:5000 from 127.0.0.1", ""},
+		{controlplane.Kubelet, "/c.yaml", "crashLoopBackOff: {}\n", "failed to StartContainer with CrashLoopBackOff: back-off 10s", ""},
+		{controlplane.APIServer, "/c.yaml", "failurePolicy: Denny\n", `failurePolicy: unsupported value "Denny"`, ""},
+	} {
+		want := slices.DeleteFunc(slices.Collect(strings.Lines(c.text)), func(line string) bool { return c.gone != "" && strings.Contains(line, c.gone) })
+		if got := takeOutRejected(entry{config, c.program, c.file}, c.text, []string{c.message}); got != strings.Join(want, "") {
+			t.Errorf("%q gave %q", c.message, got)
+		}
+	}
+}
+
+func TestSandboxImageBecomesOneThatTheNodeHas(t *testing.T) {
+	const config = "[plugins]\n  sandbox_image = \"registry.example/pause:9\"\n"
+	present := []string{"own.example/pause:3.10"}
+	if got := usePresentSandbox(config, present, []string{`failed to get sandbox image \"registry.example/pause:9\"`}); !strings.HasSuffix(got, `= "own.example/pause:3.10"`+"\n") {
+		t.Errorf("got %q", got)
+	}
+	if got := usePresentSandbox(config, present, []string{"failed to create a sandbox"}); got != config {
+		t.Errorf("an error that does not name the image gave %q", got)
 	}
 }
 

@@ -34,7 +34,7 @@ func Offer(f etcdops.Facts, c *etcdops.Cause, failure Failure) bool {
 	if failure.OnlyNamed {
 		errors = append(errors, msg.New("en").S(c.Title))
 	}
-	r := ranker{facts: f, node: node, program: failure.Program, errors: newErrorText(errors), onlyNamed: failure.OnlyNamed}
+	r := ranker{facts: f, node: node, program: failure.Program, errors: change.JoinErrors(errors...), onlyNamed: failure.OnlyNamed}
 	ranked := r.rank()
 	if len(ranked) == 0 {
 		return false
@@ -60,7 +60,7 @@ func Offer(f etcdops.Facts, c *etcdops.Cause, failure Failure) bool {
 func (r ranker) listNamed(c candidate) []string {
 	var settings []string
 	for _, ch := range c {
-		edits := slices.DeleteFunc(slices.Clone(ch.file.Edits), func(e change.Edit) bool { return !r.errors.names(e) })
+		edits := slices.DeleteFunc(slices.Clone(ch.file.Edits), func(e change.Edit) bool { return !r.errors.Names(e) })
 		settings = lists.AppendNew(settings, listSettings(edits)...)
 	}
 	return settings
@@ -126,4 +126,12 @@ func (r ranker) listRestarts(program string) []action.Action {
 	}
 	// A kubelet without an API server never ends the old pod, and its restart ends the back-off.
 	return []action.Action{{Kind: action.RestartPod, Name: program}, kubelet}
+}
+
+func listSettings(edits []change.Edit) []string {
+	var settings []string
+	for _, e := range edits {
+		settings = lists.AppendNew(settings, e.Settings...)
+	}
+	return settings
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	cp "github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/change"
+	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
 )
 
@@ -73,6 +74,52 @@ func TestWhatTheErrorNamesComesFirst(t *testing.T) {
 	} {
 		if got := listTrials(failure, nil, file); got != want {
 			t.Errorf("%s: got %q, want %q", failure, got, want)
+		}
+	}
+}
+
+func TestLineThatAParserNamesComesFirst(t *testing.T) {
+	meant, broken := newEdit("snapshotter", "", "snapshotter = a"), newEdit("debug", "debug = true", "debug: true")
+	meant.Line, broken.Line = 3, 9
+	file := change.File{Path: "/c.toml", Program: "containerd", Kind: change.Edited, Source: change.FromRecord, Edits: []change.Edit{meant, broken}}
+	if got := listTrials("failed to load TOML: /c.toml: (9, 7): parsing error", nil, file); got != "debug; snapshotter debug" {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestNewFileWithTheNodesIdentityNeedsConsent(t *testing.T) {
+	for flag, want := range map[string]string{"--max-pods": "--max-pods", "--root-dir": "--root-dir (unproven-config)"} {
+		file := change.File{Path: "/etc/default/kubelet", Program: cp.Kubelet, Kind: change.Added, Source: change.FromAge, Edits: []change.Edit{added(flag, "1")}}
+		if got := listTrials("failed", nil, file); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestLostManifestOfEtcdComesBackOnlyForDataThatWasInUse(t *testing.T) {
+	lost := time.Now()
+	const manifest = "- --data-dir=/var/lib/etcd\n- mountPath: /var/lib/etcd\n  path: /var/lib/etcd\n"
+	for name, c := range map[string]struct {
+		text, server string
+		idle         time.Duration
+		want         bool
+	}{
+		"in use":               {manifest, "127.0.0.1", 0, true},
+		"left after a restore": {manifest, "127.0.0.1", time.Hour, false},
+		"left after a move":    {manifest, "192.0.2.9", 0, false},
+		"another directory":    {strings.Replace(manifest, " path: /var", " path: /mnt", 1), "127.0.0.1", 0, false},
+		"forced":               {manifest + "- name: ETCD_FORCE_NEW_CLUSTER\n", "127.0.0.1", 0, false},
+	} {
+		file := newFile(cp.Etcd, change.FromMirrorPod, change.Edit{Earlier: strings.Split(c.text, "\n"), Splices: []change.Splice{{}}})
+		file.Kind, file.Changed = change.Removed, lost
+		data := nodeops.DirFacts{Path: "/var/lib/etcd", Exists: true, HasMember: true, HasWAL: true}
+		f := etcdops.Facts{
+			Nodes:        []nodeops.NodeFacts{{Node: "m1", Data: data, WAL: data, APIEtcd: []string{"https://" + c.server + ":2379"}}},
+			Copies:       etcdops.CopiesFacts{List: []etcdops.Copy{{Copy: etcddb.Copy{Node: "m1", Kind: etcddb.Data, Modified: lost.Add(-c.idle)}}}},
+			ControlPlane: cp.Facts{Nodes: []cp.Node{{Name: "m1", Changes: []change.File{file}}}},
+		}
+		if got := Offer(f, &etcdops.Cause{Node: "m1"}, Failure{Program: cp.Etcd}); got != c.want {
+			t.Errorf("%s: got %t", name, got)
 		}
 	}
 }

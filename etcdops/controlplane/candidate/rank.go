@@ -48,7 +48,7 @@ type ranker struct {
 	facts   etcdops.Facts
 	node    controlplane.Node
 	program string
-	errors  errorText
+	errors  change.ErrorText
 	// onlyNamed leaves out the differences that the errors do not name.
 	onlyNamed bool
 }
@@ -58,16 +58,16 @@ type ranker struct {
 // left, because it would keep an unattended repair from trying those.
 func (r ranker) rank() []candidate {
 	served := r.listFiles(change.Source.HasServed)
-	first := []candidate{
-		r.choose(r.listFiles(func(s change.Source) bool { return s == change.FromUpgrade }), everything),
-		r.choose(served, named),
-		r.choose(r.listFiles(func(s change.Source) bool { return s == change.FromError }), everything),
+	from := func(source change.Source, s scope) candidate {
+		return r.choose(r.listFiles(func(other change.Source) bool { return other == source }), s)
 	}
+	first := []candidate{from(change.FromUpgrade, everything), r.choose(served, named)}
 	var unproven []candidate
 	for _, source := range []change.Source{change.FromBackup, change.FromCopy, change.FromConfigMap, change.FromPeer} {
-		files := r.listFiles(func(s change.Source) bool { return s == source })
-		unproven = slices.Insert(append(unproven, r.choose(files, everything)), len(unproven)/2, r.choose(files, named))
+		first, unproven = append(first, from(source, named)), append(unproven, from(source, everything))
 	}
+	// A value from anywhere is likelier to be meant than the program's default.
+	first, unproven = append(first, from(change.FromError, everything)), append(unproven, from(change.FromAge, everything))
 	all := r.choose(served, everything)
 	ranked := keepUsable(slices.Concat(first, []candidate{all[:min(len(all), 1)], all}, unproven))
 	if len(ranked) > MostTrials { // All differences together matter more than the newest file alone.
@@ -106,13 +106,14 @@ func (r ranker) listFiles(wanted func(change.Source) bool) []change.File {
 // isBelow reports whether a program is one without which no static pod runs.
 func (r ranker) isBelow(program string) bool {
 	_, isUnit := r.findEtcdUnit()
-	return program == change.Host || !isUnit && (program == controlplane.Kubelet || program == r.node.Runtime.Program())
+	runtime := r.node.Runtime.Program()
+	return program == change.Host || !isUnit && (program == controlplane.Kubelet && r.program != runtime || program == runtime)
 }
 
 // findEtcdUnit returns the failing program's unit, if it is an etcd that systemd runs.
 func (r ranker) findEtcdUnit() (string, bool) {
 	host, _ := r.facts.NodeByName(r.node.Name)
-	return host.Service.Name, r.program == controlplane.Etcd && !host.Service.Pod()
+	return host.Service.Name, r.program == controlplane.Etcd && host.Service.Installed() && !host.Service.Pod()
 }
 
 // scope says which edits of a file a candidate undoes.
@@ -148,9 +149,11 @@ func (r ranker) mayBeAtFault(f change.File) bool {
 	return f.Program == r.program || !isOwnFault
 }
 
-// isNamed reports whether the errors name an edit, or its file where the edit is all of that.
+// isNamed reports whether the errors name an edit or its line, or its file where the edit is all of that.
 func (r ranker) isNamed(f change.File, e change.Edit) bool {
-	return f.Source.IsDerived() && f.Program == r.program || r.errors.names(e) || r.errors.has(f.Path) && (f.IsUnusable || f.Kind != change.Edited)
+	line := r.errors.FindLine(f.Path)
+	hasLine := line > 0 && !f.IsUnusable && e.Line <= line && line < e.Line+len(e.Current)
+	return f.Source.IsDerived() && f.Program == r.program || r.errors.Names(e) || hasLine || r.errors.Has(f.Path) && (f.IsUnusable || f.Kind != change.Edited)
 }
 
 // goesAlong reports whether an edit is undone with any other. A flag that was deleted in one place and misspelt in another
@@ -162,7 +165,7 @@ func goesAlong(f change.File, e change.Edit) bool {
 func (r ranker) chooseIn(f change.File, isSuspect bool) choice {
 	isNamed := func(e change.Edit) bool { return r.isNamed(f, e) }
 	hasNamed := slices.ContainsFunc(f.Edits, isNamed)
-	ch := choice{file: f, setsAccess: f.HasOtherAccess() && (isSuspect || r.errors.has(f.Path))}
+	ch := choice{file: f, setsAccess: f.HasOtherAccess() && (isSuspect || r.errors.Has(f.Path))}
 	ch.file.Edits = nil
 	for _, e := range f.Edits {
 		isWanted := isSuspect || isNamed(e) || hasNamed && goesAlong(f, e)

@@ -4,11 +4,14 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/util/version"
 
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/change"
+	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/internal/sideeffect"
 )
 
@@ -21,7 +24,12 @@ var (
 	ofMember = regexp.MustCompile(`(?i)^(--|ETCD_)?(name|(data|wal).dir|initial.(cluster.*|advertise.peer.urls)|force.new.cluster|discovery.*)$|hostPath\.path$`)
 	// ofSecurity matches those of encryption, authentication, authorization, admission, auditing and trust.
 	ofSecurity = regexp.MustCompile(`(?i)encrypt|authoriz|authentic|admission|audit|anonymous|oidc|^--.*token|tls|cipher|cert.auth|ca.?file|` +
-		`service.account|cluster.signing|requestheader|readOnlyPort|seccomp|securityContext`)
+		`service.account|cluster.signing|requestheader|readOnlyPort|seccomp|securityContext|selinux|apparmor|privileged|protectKernel|` +
+		`rotateCert|PidsLimit|default_runtime`)
+	// ofIdentity matches those without which a unit starts as another node, or on other data.
+	ofIdentity = regexp.MustCompile(`^(--(node-ip|root|root-dir|state|hostname-override|cloud-provider|provider-id|config)|ExecStart|RequiresMountsFor)$`)
+	// movesEtcd matches, as a flag or a variable, what makes etcd start on more than its data directory.
+	movesEtcd = regexp.MustCompile(`(?i)force.new.cluster|wal.dir|config.file`)
 	// opensAccess matches those of them that let more clients in if they are there.
 	opensAccess = regexp.MustCompile(`(?i)anonymous|oidc|token.(auth|webhook)|authentication.config|disable.admission|readOnlyPort`)
 	imageLine   = regexp.MustCompile(`^[\s-]*image: *["']?([^\s"']+)`)
@@ -34,6 +42,8 @@ const encryptionFlag = "encryption-provider-config"
 func (r ranker) judge(f change.File, e change.Edit, isNamed bool) (effects []sideeffect.Effect, allowed bool) {
 	sets := func(name string) bool { return slices.Contains(e.Settings, name) }
 	switch {
+	case f.Program == controlplane.Etcd && f.Kind == change.Removed && strings.HasSuffix(f.Path, "/manifests/etcd.yaml"):
+		return nil, r.startsOwnData(f, e)
 	case f.Program == controlplane.Etcd && slices.ContainsFunc(e.Settings, ofMember.MatchString), sets("--etcd-prefix"):
 		return nil, false
 	case sets("--"+encryptionFlag) && !r.keepsKeys(f, e, isNamed), !r.keepsVersion(f, e):
@@ -41,16 +51,37 @@ func (r ranker) judge(f change.File, e change.Edit, isNamed bool) (effects []sid
 	case len(e.Earlier)+len(e.Current) == 0: // a certificate
 		return nil, isNamed && r.keepsKeyPair(f)
 	}
-	if sets("--etcd-servers") && len(e.Current) > 0 { // What has served from another etcd has left no mirror pod in this one.
+	effects = r.listSideEffects(f, e, isNamed)
+	return effects, len(effects) == 0 || isNamed
+}
+
+func (r ranker) listSideEffects(f change.File, e change.Edit, isNamed bool) (effects []sideeffect.Effect) {
+	if slices.Contains(e.Settings, "--etcd-servers") && len(e.Current) > 0 { // What has served from another etcd has left no mirror pod in this one.
 		effects = append(effects, r.declare(sideeffect.EtcdServers, "earlier-etcd", f, nil))
 	}
 	if changesImage(e) && f.Source != change.FromUpgrade && r.isUpgraded(f) {
 		effects = append(effects, r.declare(sideeffect.MinorVersion, "undo-upgrade", f, nil))
 	}
+	if f.Source == change.FromAge && slices.ContainsFunc(e.Settings, ofIdentity.MatchString) {
+		effects = append(effects, r.declare(sideeffect.UnprovenConfig, "unproven", f, e.Settings))
+	}
 	if r.mayWeaken(f, e, isNamed) {
 		effects = append(effects, r.declare(sideeffect.WeakerSecurity, "weaker", f, e.Settings))
 	}
-	return effects, len(effects) == 0 || isNamed
+	return effects
+}
+
+// startsOwnData reports whether a lost manifest of etcd is the last one that has served, and names the data that etcd
+// has written until the manifest went. An older directory has a mirror pod that names it too. With a WAL there, etcd
+// ignores its list of members.
+func (r ranker) startsOwnData(f change.File, e change.Edit) bool {
+	host, _ := r.facts.NodeByName(r.node.Name)
+	text := strings.Join(e.Earlier, "\n") + "\n"
+	namesData := lists.All([]string{"--data-dir=", " path: ", "mountPath: "}, func(key string) bool { return strings.Contains(text, key+host.Data.Path+"\n") })
+	own, _ := r.facts.Copies.Of(host.Node)
+	written := own.Modified.Add(-time.Duration(host.Host.SkewMillis) * time.Millisecond)
+	wasInUse := !f.Changed.IsZero() && f.Changed.Sub(written) < time.Minute
+	return f.IsLast && host.HasLog() && namesData && wasInUse && !etcdops.UsesExternalEtcd(host) && !r.isUpgraded(f) && !movesEtcd.MatchString(text)
 }
 
 func (r ranker) declare(kind sideeffect.Kind, words string, f change.File, settings []string) sideeffect.Effect {
@@ -148,7 +179,9 @@ func (r ranker) isUpgraded(f change.File) bool {
 func (r ranker) keepsKeyPair(f change.File) bool {
 	base := strings.TrimSuffix(strings.TrimSuffix(f.Path, ".crt"), ".pub")
 	key, _ := r.node.File(base + ".key")
-	return (f.IsUnusable || key.State == controlplane.FilePresent) && !slices.ContainsFunc(r.node.Changes, func(other change.File) bool {
-		return other.Path != f.Path && other.Kind == change.Replaced
+	hasKey := key.State == controlplane.FilePresent
+	return (f.IsUnusable || hasKey) && !slices.ContainsFunc(r.node.Changes, func(other change.File) bool {
+		// A certificate that is lost beside its own, unchanged key was not replaced, whatever has been issued since.
+		return other.Path != f.Path && other.Kind == change.Replaced && (other.Path == key.Path || !f.IsUnusable || !hasKey)
 	})
 }

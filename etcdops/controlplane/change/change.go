@@ -34,13 +34,15 @@ const (
 	FromUpgrade Source = "upgrade"
 	// FromError is the file without what its program rejects.
 	FromError Source = "error"
+	// FromAge is no file at all, in the place of one that a unit can do without, and that was written just before it failed.
+	FromAge Source = "age"
 )
 
 // HasServed reports whether a version from this source is known to have worked on the node.
 func (s Source) HasServed() bool { return s == FromRecord || s == FromMirrorPod }
 
 // IsDerived reports whether novatui has made the version up, so that the difference is nothing that happened.
-func (s Source) IsDerived() bool { return s == FromUpgrade || s == FromError }
+func (s Source) IsDerived() bool { return s == FromUpgrade || s == FromError || s == FromAge }
 
 // Kind says what has happened to a file.
 type Kind string
@@ -64,8 +66,8 @@ type File struct {
 	// Source is empty for an Unread file of which no other version is known. From names the peer or the copy.
 	Source Source `json:"source,omitempty"`
 	From   string `json:"from,omitempty"`
-	// Served is when the other version was known to work, and Changed when the file was last written. Both are by the
-	// operator's clock, and zero if unknown.
+	// Served is when the other version was known to work, and Changed when the file, or the directory of a missing one, was last written.
+	// Both are by the operator's clock, and zero if unknown.
 	Served  time.Time `json:"served,omitzero"`
 	Changed time.Time `json:"changed,omitzero"`
 	// IsLast means that no later version is known to have worked, although that would have left a trace.

@@ -2,11 +2,8 @@ package invariant
 
 import (
 	"net"
-	"path"
 	"slices"
 	"strings"
-
-	"github.com/agnivade/levenshtein"
 
 	"github.com/novatui/novatui/etcdops/controlplane"
 )
@@ -67,45 +64,4 @@ func (n *node) correctFlag(culprit Suspect, violations []violation) Correction {
 		return Correction{}
 	}
 	return Correction{culprit.Path, culprit.Setting, old, strings.Replace(old, found[0].old, found[0].changed, 1)}
-}
-
-// correctPath returns the change to a setting that names a file which is not there, if that is a typo of kubeadm's file for
-// the setting. Any other name may be intended, and kubeadm's CA in its place would admit other clients.
-func (n *node) correctPath(culprit Suspect) Correction {
-	const mostEdits = 2
-	for _, r := range n.references {
-		isBlamed := culprit.Setting == "" && r.Path == culprit.Path || r.Setting.File == culprit.Path && r.Setting.Name == culprit.Setting
-		_, isKubeadms := kubeadmFiles[strings.TrimPrefix(r.Path, n.Root+"/etc/kubernetes/")]
-		if usual := n.findKubeadmFile(r); isBlamed && !isKubeadms && usual != "" && usual != r.Path && levenshtein.ComputeDistance(usual, r.Path) <= mostEdits && !n.mayBeRetired(usual, r) {
-			return Correction{r.Setting.File, r.Setting.Name, r.Path, usual}
-		}
-	}
-	return Correction{}
-}
-
-// mayBeRetired reports whether a missing file may be the successor of kubeadm's, as after the rotation of a key: a peer has
-// it, or nothing else on the node uses kubeadm's CA or key any more.
-func (n *node) mayBeRetired(usual string, r controlplane.Reference) bool {
-	isOnPeer := slices.ContainsFunc(n.listPeers(), func(peer *node) bool {
-		f, _ := peer.File(r.Path)
-		return f.State == controlplane.FilePresent
-	})
-	return isOnPeer || IsShared(r) && !slices.ContainsFunc(n.references, func(other controlplane.Reference) bool { return other.Path == usual })
-}
-
-// findKubeadmFile returns the file that kubeadm gives a setting; empty if the node does not have it.
-func (n *node) findKubeadmFile(r controlplane.Reference) string {
-	var name string
-	for file, flags := range kubeadmFiles {
-		if slices.Contains(flags, r.Setting.Name) {
-			name = file
-		}
-	}
-	if r.Holds == controlplane.ContentKubeconfig {
-		name = strings.TrimPrefix(r.Reader, "kube-") + ".conf"
-	}
-	if f, _ := n.File(path.Join(n.Root+"/etc/kubernetes", name)); f.State == controlplane.FilePresent {
-		return f.Path
-	}
-	return ""
 }

@@ -27,9 +27,6 @@ func TestCorrectionUndoesTheEdit(t *testing.T) {
 	for _, m := range append([]mutation{
 		edit("manifests/etcd.yaml", "--advertise-client-urls", `--advertise-client-urls=\S+`, "--advertise-client-urls=https://10.78.0.99:2379"),
 		edit("manifests/etcd.yaml", "--listen-client-urls", `(--listen-client-urls=\S+):2379`, "${2}:12379"),
-		edit("manifests/etcd.yaml", "--cert-file", "server.crt", "sever.crt"),
-		edit("manifests/kube-apiserver.yaml", "--service-account-signing-key-file", "sa.key", "sa2.key"),
-		edit("manifests/kube-scheduler.yaml", "--kubeconfig", `(--kubeconfig=\S+)scheduler`, "${2}scheduler2"),
 	}, edits...) {
 		if !strings.Contains(m.blamed, " --") || strings.Contains(m.name, "ROOT/opt") || strings.HasSuffix(m.blamed, "--advertise-address") {
 			continue

@@ -227,7 +227,7 @@ func countMost(v violation, counts map[Suspect]int) int {
 }
 
 // compareSuspicion orders two suspects with equally many violations. The more suspicious names an unusual file, is a
-// copy of another file, differs from its peers, or was changed later.
+// copy of another file, embeds another CA, differs from its peers, or was changed later.
 func (c *cluster) compareSuspicion(a, b Suspect, differences map[string][]etcdops.Difference) int {
 	// kubeadm writes a node's files within moments of each other.
 	const apart = 5 * time.Second
@@ -236,7 +236,7 @@ func (c *cluster) compareSuspicion(a, b Suspect, differences map[string][]etcdop
 		if _, unusual := n.findMisdirected(s); unusual {
 			weight += 4
 		}
-		if n.findOriginal(s) != "" {
+		if n.findOriginal(s) != "" || n.hasOtherCA(s) {
 			weight += 2
 		}
 		if slices.ContainsFunc(differences[s.Node], func(d etcdops.Difference) bool { return d.Path == s.Path && d.Setting == s.Setting }) {
@@ -248,6 +248,14 @@ func (c *cluster) compareSuspicion(a, b Suspect, differences map[string][]etcdop
 	weightA, ageA := weigh(a)
 	weightB, ageB := weigh(b)
 	return cmp.Or(weightA-weightB, cmp.Compare((ageB-ageA)/apart, 0))
+}
+
+// hasOtherCA reports whether a suspect is a kubeconfig that rejects the API server, which the node's own CA has signed.
+func (n *node) hasOtherCA(s Suspect) bool {
+	serving, ca := n.readLast(controlplane.APIServer, "--tls-cert-file"), n.readLast(controlplane.APIServer, "--client-ca-file")
+	return len(ca.certs) > 0 && len(verify(serving, ca)) == 0 && slices.ContainsFunc(n.listKubeconfigs(), func(k kubeconfig) bool {
+		return k.ca.Suspect == s && len(verify(serving, k.ca)) > 0
+	})
 }
 
 // findOriginal returns another file in the same directory that has the suspect's certificate or key.
@@ -279,9 +287,7 @@ func (n *node) describeCulprit(culprit Suspect, violations []violation) Culprit 
 	} else if at := slices.IndexFunc(parties, func(s Suspect) bool { return s != culprit }); at >= 0 {
 		f.Other = parties[at]
 	}
-	if f.Correction = n.correctFlag(culprit, violations); f.Kind == Missing || f.Kind == Unmounted {
-		f.Correction = n.correctPath(culprit)
-	}
+	f.Correction = n.correctFlag(culprit, violations)
 	for _, v := range violations {
 		if !slices.ContainsFunc(f.Evidence, func(m msg.Msg) bool { return reflect.DeepEqual(m, v.evidence) }) {
 			f.Evidence = append(f.Evidence, v.evidence)

@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"path"
 	"slices"
 	"strings"
 
@@ -59,4 +60,21 @@ func (n *node) findMisdirected(s Suspect) (controlplane.Reference, bool) {
 		return n.references[at], true
 	}
 	return controlplane.Reference{}, false
+}
+
+// findKubeadmFile returns the file that kubeadm gives a setting; empty if the node does not have it.
+func (n *node) findKubeadmFile(r controlplane.Reference) string {
+	var name string
+	for file, flags := range kubeadmFiles {
+		if slices.Contains(flags, r.Setting.Name) {
+			name = file
+		}
+	}
+	if r.Holds == controlplane.ContentKubeconfig {
+		name = strings.TrimPrefix(r.Reader, "kube-") + ".conf"
+	}
+	if f, _ := n.File(path.Join(n.Root+"/etc/kubernetes", name)); f.State == controlplane.FilePresent {
+		return f.Path
+	}
+	return ""
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/invariant"
+	"github.com/novatui/novatui/etcdops/risk"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -68,10 +69,10 @@ func (n *node) hasOwnProxy() bool {
 
 func isEnabledAndDown(unit controlplane.Unit) bool { return unit.Down() && unit.File == "enabled" }
 
-func (c *cluster) warnOfTimeouts() (warnings []msg.Msg) {
+func (c *cluster) warnOfTimeouts() (warnings risk.List) {
 	for _, n := range c.nodes {
 		if n.mayLackHairpin() && !n.isStopped(controlplane.Kubectl) {
-			warnings = append(warnings, msg.M("threat.endpoint-timeout", "node", n.Name, "endpoint", n.Endpoint, "reached", n.peerReachesEndpoint()))
+			warnings = append(warnings, risk.New(risk.Unverified, msg.M("threat.endpoint-timeout", "node", n.Name, "endpoint", n.Endpoint, "reached", n.peerReachesEndpoint()), n.Name))
 		}
 	}
 	return warnings

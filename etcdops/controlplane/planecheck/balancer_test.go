@@ -44,7 +44,7 @@ func TestEndpointThatTimesOutMayLackHairpin(t *testing.T) {
 			s.ControlPlane.Nodes, s.Nodes = append(s.ControlPlane.Nodes, plane), append(s.Nodes, host)
 		}
 		r := planecheck.Check(*s.Facts, etcdops.Verdict{State: etcdops.ClusterHealthy})
-		if got := fmt.Sprintf("%s, %d causes, %d warnings", r.Kubernetes.State, len(r.Causes), len(r.Threats)); got != want {
+		if got := fmt.Sprintf("%s, %d causes, %d warnings", r.Kubernetes.State, len(r.Causes), len(r.Risks)); got != want {
 			t.Errorf("got %s, want %s: %+v", got, want, r.Causes)
 		}
 	}

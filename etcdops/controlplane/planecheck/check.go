@@ -16,6 +16,7 @@ import (
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/risk"
 )
 
 // Result holds the claims about Kubernetes and the causes, lowest layer first.
@@ -24,8 +25,7 @@ type Result struct {
 	Causes     []etcdops.Cause
 	// Consequences are the components that fail because of one of Causes.
 	Consequences []etcdops.Cause
-	// Threats are the warnings, such as those about certificates that expire soon.
-	Threats []msg.Msg
+	Risks        risk.List
 	// Upgrading is a node on which kubeadm is upgrading the control plane; empty if there is none.
 	Upgrading string
 	// Renewal is PlanRenewal for all nodes.
@@ -51,7 +51,7 @@ func Check(f etcdops.Facts, v etcdops.Verdict, keepDown ...string) Result {
 	r.Causes = append(r.Causes, c.checkRefusal()...)
 	slices.SortStableFunc(r.Causes, func(a, b etcdops.Cause) int { return rank(a) - rank(b) })
 	r.Kubernetes = c.claim()
-	r.Threats = slices.Concat(c.warnOfUpgrades(), c.warnOfExpiry(), c.warnOfStaleCopies(), c.warnOfRenaming(), c.warnOfTimeouts(), c.warnOfStaleLeases())
+	r.Risks = slices.Concat(c.warnOfUpgrades(), c.warnOfExpiry(), c.warnOfStaleCopies(), c.warnOfRenaming(), c.warnOfTimeouts(), c.warnOfStaleLeases())
 	return r
 }
 

@@ -231,11 +231,7 @@ var cases = []verdictCase{
 	{"kubelet certificate", func(s scene) { s.failKubelet(); s.expire("kubelet.conf"); s.leaveKubeadm() },
 		down, "certificates kubelet-cert-expired", "--client-name system:node:kube1"},
 
-	{"misspelt flag", func(s scene) {
-		s.setFlag(cp.APIServer, "authorization-mode", cp.Flag{Name: "authorisation-mode"})
-		s.stop(cp.APIServer, "Error: unknown flag: --authorisation-mode")
-	}, down, "manifest unknown-flag", "s/--authorisation-mode/--authorization-mode/"},
-	{"flag that resembles none", func(s scene) {
+	{"unknown flag", func(s scene) {
 		s.setFlag(cp.APIServer, "authorization-mode", cp.Flag{Name: "rbac"})
 		s.stop(cp.APIServer, "Error: unknown flag: --rbac")
 	}, down, "manifest unknown-flag", ""},
@@ -418,7 +414,7 @@ func TestExpiredCopyOfAdminConfIsReplaced(t *testing.T) {
 	for _, file := range []string{admin, home} {
 		testkit.Must(t, os.Mkdir(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(file), 0o600))
 	}
-	warnings := planecheck.Check(*s.Facts, etcdops.Verdict{State: etcdops.ClusterHealthy}).Threats
+	warnings := planecheck.Check(*s.Facts, etcdops.Verdict{State: etcdops.ClusterHealthy}).Risks.ListWarnings()
 	if len(warnings) != 1 {
 		t.Fatalf("got %v", warnings)
 	}

@@ -2,6 +2,7 @@ package planecheck
 
 import (
 	"fmt"
+	"net"
 	"slices"
 	"strings"
 
@@ -159,9 +160,7 @@ func (n *node) isMemberHost(host string) bool {
 	return n.cluster.anyNode(func(other *node) bool {
 		m, isMember := n.cluster.facts.MemberOf(other.host.Node)
 		names := append(etcdops.HostsOf(slices.Concat(m.ClientURLs, m.PeerURLs)), other.host.Host.Hostname)
-		if other == n {
-			names = append(names, "localhost", "127.0.0.1", "::1")
-		}
-		return isMember && (slices.Contains(names, host) || other.host.HasAddress(host))
+		isLocal := other == n && (host == "localhost" || net.ParseIP(host).IsLoopback())
+		return isMember && (isLocal || slices.Contains(names, host) || other.host.HasAddress(host))
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
+	"github.com/novatui/novatui/etcdops/risk"
 )
 
 func (n *node) etcdJustStarted() bool {
@@ -82,7 +83,7 @@ func (c *cluster) formatLeaseAge(l controlplane.Lease) string {
 
 // warnOfStaleLeases covers the controllers whose flags are unknown, as those of a distribution or a unit are. Their lease
 // also stays behind when leader election is turned off.
-func (c *cluster) warnOfStaleLeases() (warnings []msg.Msg) {
+func (c *cluster) warnOfStaleLeases() (warnings risk.List) {
 	if !c.etcdServes() || c.etcdRejectsWrites() || !c.anyNode((*node).serves) || c.anyNode((*node).etcdJustStarted) {
 		return nil
 	}
@@ -94,7 +95,7 @@ func (c *cluster) warnOfStaleLeases() (warnings []msg.Msg) {
 		})
 		if !isChecked && !lease.Renewed.IsZero() && c.facts.LeaseAge(lease) >= controlplane.SlowLeaderlessAfter &&
 			slices.ContainsFunc(c.facts.ControlPlane.Leases, c.facts.LeaseRenewed) {
-			warnings = append(warnings, msg.M("threat.stale-lease", "name", name, "age", c.formatLeaseAge(lease)))
+			warnings = append(warnings, risk.New(risk.StaleLease, msg.M("threat.stale-lease", "name", name, "age", c.formatLeaseAge(lease))))
 		}
 	}
 	return warnings

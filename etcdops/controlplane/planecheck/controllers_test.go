@@ -71,8 +71,8 @@ func TestStaleLeaseOfAUnitIsAWarning(t *testing.T) {
 		s.remove(cp.Scheduler)
 		s.Components[slices.IndexFunc(s.Components, func(c cp.Component) bool { return c.Name == cp.Scheduler })].ByUnit = true
 		s.ControlPlane.Leases[1].Renewed = now.Add(-age)
-		if v := diagnosis.Diagnose(*s.Facts); len(v.Threats) != want || len(v.Causes) > 0 {
-			t.Errorf("after %s: warnings %v, causes %s", age, v.Threats, listRoots(v))
+		if v := diagnosis.Diagnose(*s.Facts); len(v.Risks) != want || len(v.Causes) > 0 {
+			t.Errorf("after %s: warnings %v, causes %s", age, v.Risks.ListWarnings(), listRoots(v))
 		}
 	}
 }

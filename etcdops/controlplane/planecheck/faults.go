@@ -177,7 +177,7 @@ func (n faultCheck) adviseOnFile(f *etcdops.Cause, culprit invariant.Culprit) {
 		f.Do = append(f.Do, msg.M("plane.fault.do.keep", "command", "cp -p "+remote.Quote(culprit.Path)+" "+remote.Quote(n.fixes.backupOf(culprit.Path))))
 	}
 	switch source, issue := n.findIntactCopy(culprit.Path), n.sources().issueKubeconfig(culprit); {
-	case len(issue) > 0:
+	case len(issue) > 0 && !slices.Contains(culprit.Readers, kubelet): // By itself kubeadm would embed a certificate that is not rotated.
 		f.Do = append(f.Do, msg.M("plane.fault.do.regenerate", "path", culprit.Path, "command", remote.Command{Argv: append([]string{"kubeadm"}, issue[0].Args...)}.Line()))
 	case culprit.Kind == invariant.Missing && setting.Name != "" && source == "":
 		f.Do = append(f.Do, msg.M("plane.fault.do.restore-or-edit", "path", culprit.Path, "setting", setting.Name, "file", setting.File))

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/action"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
+	"github.com/novatui/novatui/etcdops/risk"
 	"github.com/novatui/novatui/internal/pemcert"
 	"github.com/novatui/novatui/remote"
 )
@@ -81,11 +82,11 @@ func (cs certificates) isHomeCopyRejected() bool {
 }
 
 // warnOfStaleCopies covers the copies that no longer work although admin.conf does. Only kubectl reads them.
-func (c *cluster) warnOfStaleCopies() (warnings []msg.Msg) {
+func (c *cluster) warnOfStaleCopies() (warnings risk.List) {
 	for _, n := range c.nodes {
 		_, adminExpired := n.certs.findExpired(adminConfig)
 		if line, expired := n.refreshHomeCopy(); (expired || n.certs.isHomeCopyRejected()) && !adminExpired && n.hasKubeadmCerts() {
-			warnings = append(warnings, msg.M("threat.stale-kubeconfig", "node", n.Name, "line", line, "invalid", !expired))
+			warnings = append(warnings, risk.New(risk.Kubeconfig, msg.M("threat.stale-kubeconfig", "node", n.Name, "line", line, "invalid", !expired), n.Name))
 		}
 	}
 	return warnings

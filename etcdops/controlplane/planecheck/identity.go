@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
+	"github.com/novatui/novatui/etcdops/risk"
 	"github.com/novatui/novatui/internal/sideeffect"
 )
 
@@ -48,11 +49,11 @@ func (n kubeletCheck) hasKubeadmFlags() bool {
 }
 
 // warnOfRenaming covers the hosts that were renamed under a running kubelet.
-func (c *cluster) warnOfRenaming() (warnings []msg.Msg) {
+func (c *cluster) warnOfRenaming() (warnings risk.List) {
 	for _, n := range c.nodes {
 		isReported := slices.ContainsFunc(n.causes, func(f etcdops.Cause) bool { return f.ID == "node-name-changed" })
 		if certified, renamed := n.FindCertifiedName(); renamed && !isReported && !n.isPeersNode(certified) && n.runsStaticPods() {
-			warnings = append(warnings, msg.M("threat.node-name", "node", n.Name, "name", n.KubeletFlags.Name, "certified", certified))
+			warnings = append(warnings, risk.New(risk.NodeName, msg.M("threat.node-name", "node", n.Name, "name", n.KubeletFlags.Name, "certified", certified), n.Name))
 		}
 	}
 	return warnings

@@ -14,7 +14,10 @@ import (
 	"github.com/novatui/novatui/etcdops/logs/logsource"
 )
 
-const manifestDir = "/etc/kubernetes/manifests"
+const (
+	kubelet     = controlplane.Kubelet
+	manifestDir = "/etc/kubernetes/manifests"
+)
 
 // kubeletCheck evaluates the kubelet.
 type kubeletCheck struct{ *node }

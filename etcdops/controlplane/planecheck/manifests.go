@@ -108,15 +108,8 @@ func (n manifestCheck) checkFlags(name string, m controlplane.Manifest) {
 	if rejected == "" || !present {
 		return
 	}
-	args := []any{"name", name, "flag", rejected, "path", m.Path, "line", flag.Line}
-	const layer, id = etcdops.LayerManifest, "unknown-flag"
-	meant := n.guessFlag(name, m, rejected)
-	if flag.Line == 0 || meant == "" {
-		n.report(layer, id, "flag", args...).Cite(etcdops.EvidenceSource(name), line)
-		return
-	}
-	n.report(layer, id, "flag-typo", append(args, "meant", meant)...).Cite(etcdops.EvidenceSource(name), line).
-		Act(editFile(m.Path, fmt.Sprintf("%ds/--%s/--%s/", flag.Line, rejected, meant), "--"+rejected, "--"+meant), restartKubelet)
+	n.report(etcdops.LayerManifest, "unknown-flag", "flag", "name", name, "flag", rejected, "path", m.Path, "line", flag.Line).
+		Cite(etcdops.EvidenceSource(name), line)
 }
 
 // expects reports whether the node is meant to run a component. Files that kubeadm wrote for it do not suffice: it must

@@ -12,6 +12,7 @@ import (
 	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/controlplane/pki"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/risk"
 )
 
 const pkiDir = "/etc/kubernetes/pki"
@@ -198,7 +199,7 @@ func (n *node) explainRefusal(due []DueCert, reissues bool) msg.Msg {
 }
 
 // warnOfExpiry returns one warning for all certificates that expire soon. Those that have expired are causes.
-func (c *cluster) warnOfExpiry() []msg.Msg {
+func (c *cluster) warnOfExpiry() risk.List {
 	var nodes, names []string
 	var first time.Time
 	for _, n := range c.nodes {
@@ -225,5 +226,7 @@ func (c *cluster) warnOfExpiry() []msg.Msg {
 		return nil
 	}
 	slices.Sort(names)
-	return []msg.Msg{msg.M("threat.kube-certs", "nodes", slices.Compact(nodes), "names", slices.Compact(names), "date", first.Format(time.DateOnly))}
+	nodes = slices.Compact(nodes)
+	text := msg.M("threat.kube-certs", "nodes", nodes, "names", slices.Compact(names), "date", first.Format(time.DateOnly))
+	return risk.List{risk.New(risk.Certificate, text, nodes...).DueAt(first).FixedOnNodesBy("renew")}
 }

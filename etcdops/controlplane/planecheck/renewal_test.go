@@ -90,7 +90,7 @@ func TestRenewalIsRecommended(t *testing.T) {
 			if !r.Refusal.Zero() {
 				got = string(v.Recommended.Procedure) + " " + r.Refusal.ID
 			}
-			if slices.ContainsFunc(v.Threats, func(m msg.Msg) bool { return m.ID == "threat.kube-certs" }) {
+			if slices.ContainsFunc(v.Risks.ListWarnings(), func(m msg.Msg) bool { return m.ID == "threat.kube-certs" }) {
 				got += " warns"
 			}
 			if got != c.want {

@@ -126,7 +126,8 @@ func (n sources) issueKubeconfig(culprit invariant.Culprit) []action.Action {
 	name := strings.TrimSuffix(strings.TrimPrefix(culprit.Path, n.path("/etc/kubernetes/")), ".conf")
 	m, _ := n.Manifest(controlplane.APIServer)
 	address, port := m.Value("advertise-address"), m.Value("secure-port")
-	if !slices.Contains([]string{"admin", "controller-manager", "scheduler"}, name) || address == "" || port == "" || !n.mayIssue(name) {
+	nodeName, isNamed := n.findNodeName()
+	if !slices.Contains([]string{"admin", "controller-manager", "scheduler"}, name) && (name != kubelet || !isNamed) || address == "" || port == "" || !n.mayIssue(name) {
 		return nil
 	}
 	args := []string{"init", "phase", "kubeconfig", name, "--apiserver-advertise-address", address, "--apiserver-bind-port", port}
@@ -137,15 +138,23 @@ func (n sources) issueKubeconfig(culprit invariant.Culprit) []action.Action {
 			break
 		}
 	}
+	if name == kubelet {
+		args = append(args, "--node-name", nodeName)
+	}
 	return append([]action.Action{{Kind: action.Issue, Path: culprit.Path, Args: args}}, n.fixes.reload(culprit.Readers)...)
 }
 
-// issueKubeletCert returns the actions that replace the kubelet's lost client certificate. kubeadm names a member after
-// its Node, so that name is taken as known where the member and the kubelet agree on it.
-func (n sources) issueKubeletCert(culprit invariant.Culprit) []action.Action {
+// findNodeName returns the name of the node's Node. kubeadm names a member after it, so it is taken as known where the
+// member and the kubelet agree.
+func (n sources) findNodeName() (string, bool) {
 	name := n.host.Env.Name()
-	isAgreed := n.etcdIsPod() && name == cmp.Or(n.KubeletFlags.Name, strings.ToLower(n.host.Host.Hostname))
-	if path.Base(culprit.Path) != kubeletRotated || !isAgreed || !controlplane.IsPlainHost(name) || n.findAddress() == "" || !n.mayIssue(kubelet) {
+	return name, n.etcdIsPod() && name == cmp.Or(n.KubeletFlags.Name, strings.ToLower(n.host.Host.Hostname)) && controlplane.IsPlainHost(name)
+}
+
+// issueKubeletCert returns the actions that replace the kubelet's lost client certificate.
+func (n sources) issueKubeletCert(culprit invariant.Culprit) []action.Action {
+	name, isNamed := n.findNodeName()
+	if path.Base(culprit.Path) != kubeletRotated || !isNamed || n.findAddress() == "" || !n.mayIssue(kubelet) {
 		return nil
 	}
 	args := []string{"init", "phase", "kubeconfig", kubelet, "--node-name", name, "--apiserver-advertise-address", n.findAddress()}
@@ -226,10 +235,9 @@ func (n sources) fixLikePeer(f *etcdops.Cause, d etcdops.Difference) {
 }
 
 // worksOnPeer reports whether a healthy peer has the very value that the fault's correction would change in a manifest.
-// That says nothing for a path, which is corrected only if no peer has the file: a standby has not read it yet.
 func (n sources) worksOnPeer(culprit invariant.Culprit) bool {
-	c, isPath := culprit.Correction, culprit.Kind == invariant.Missing || culprit.Kind == invariant.Unmounted
-	return !isPath && slices.ContainsFunc(n.listHealthyPeers(), func(peer *node) bool {
+	c := culprit.Correction
+	return slices.ContainsFunc(n.listHealthyPeers(), func(peer *node) bool {
 		t, _ := n.translateFrom(peer)
 		return slices.ContainsFunc(peer.Manifests, func(m controlplane.Manifest) bool {
 			return m.Path == c.File && t.Apply(m.Value(strings.TrimPrefix(c.Setting, "--"))) == c.Old
@@ -248,25 +256,6 @@ func (n sources) setValue(c invariant.Correction) []action.Action {
 		key = c.Setting + "="
 	}
 	return []action.Action{editFile(c.File, "s#"+key+strings.ReplaceAll(c.Old, ".", `\.`)+"#"+key+c.New+"#", key+c.Old, key+c.New), restartKubelet}
-}
-
-var imageMinor = regexp.MustCompile(`^[^@]*:v?\d+\.\d+\.`)
-
-// usePresentImage returns the actions that go back from an image that cannot be pulled to the only one of the same minor
-// version which the node has. Within a minor version neither etcd nor Kubernetes changes what it stores.
-// An image that runs on a peer is no mistake, and stays.
-func (n sources) usePresentImage(name string, m controlplane.Manifest) []action.Action {
-	minor := imageMinor.FindString(m.Image)
-	alike := slices.DeleteFunc(slices.Clone(n.Details.OtherImages), func(image string) bool { return !strings.HasPrefix(image, minor) })
-	isOnPeer := n.cluster.anyNode(func(peer *node) bool {
-		theirs, _ := peer.Manifest(name)
-		process, _ := peer.Component(name)
-		return peer != n.node && theirs.Image == m.Image && (process.Running || name == controlplane.Etcd && peer.host.Endpoint.Healthy)
-	})
-	if minor == "" || len(alike) != 1 || isOnPeer {
-		return nil
-	}
-	return n.setValue(invariant.Correction{File: m.Path, Setting: "image", Old: m.Image, New: alike[0]})
 }
 
 // regenerateManifest returns the commands with which kubeadm writes a manifest from the cluster's own configuration,

@@ -9,6 +9,7 @@ import (
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/controlplane"
+	"github.com/novatui/novatui/etcdops/controlplane/change"
 	"github.com/novatui/novatui/etcdops/logs/logrules"
 	"github.com/novatui/novatui/remote"
 )
@@ -31,18 +32,14 @@ func (n manifestCheck) checkImage(name string, m controlplane.Manifest) {
 	if !differs && !n.etcdMustStayDown() {
 		f.Act(n.sources().copyImage(name, m.Image)...)
 	}
-	if len(f.Actions) > 0 || len(failed) == 0 {
+	if len(f.Actions) > 0 || len(failed) == 0 || !differs {
 		return
 	}
-	if differs && !n.manifests.changesMinor(name, m.Image, n.cluster.findPeer(d).manifests) {
+	// A peer's other minor version is the last resort, where the image that has served here is unknown.
+	effects := n.manifests.declareVersion(name, m.Image, n.cluster.findPeer(d).manifests)
+	if len(effects) == 0 || !slices.ContainsFunc(n.Changes, func(c change.File) bool { return c.Path == m.Path && c.Source.HasServed() }) {
 		n.sources().fixLikePeer(f, d)
-	}
-	if len(f.Actions) == 0 {
-		f.Act(n.sources().usePresentImage(name, m)...)
-	}
-	if len(f.Actions) == 0 && differs { // Another minor version is the last resort.
-		n.sources().fixLikePeer(f, d)
-		f.Declare(n.manifests.declareVersion(name, m.Image, n.cluster.findPeer(d).manifests)...)
+		f.Declare(effects...)
 	}
 }
 

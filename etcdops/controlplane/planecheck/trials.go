@@ -81,7 +81,7 @@ func ListSuspects(f etcdops.Facts, v etcdops.Verdict, node string) []string {
 		suspects = lists.AppendNew(suspects, c.Stops...)
 	}
 	for _, name := range controlplane.StaticPods() {
-		if claims.Layers[etcdops.FindLayer(name)] == etcdops.ClaimFailing {
+		if _, inPlace := plane.Manifest(name); !inPlace || claims.Layers[etcdops.FindLayer(name)] == etcdops.ClaimFailing {
 			suspects = lists.AppendNew(suspects, name)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/monitor"
 	"github.com/novatui/novatui/etcdops/nodeops"
+	"github.com/novatui/novatui/etcdops/risk"
 	"github.com/novatui/novatui/ui/internal/widget"
 	"github.com/novatui/novatui/ui/keys"
 	"github.com/novatui/novatui/ui/theme"
@@ -34,7 +35,7 @@ func (v View) buildAttention(w, h int) widget.Panel {
 
 // ListAttention returns all warnings, what is unknown, and then the checks that have passed, in lines of at most w cells.
 func (v View) ListAttention(w int) []string {
-	warnings, passed := slices.Concat(v.Warnings, v.Verdict.PotentialLoss.Warnings), v.listPassedChecks()
+	warnings, passed := slices.Clone(v.Warnings), v.listPassedChecks()
 	if !v.Confirmed {
 		warnings, passed = append([]msg.Msg{msg.M("ui.dash.changed")}, warnings...), nil
 	}
@@ -55,7 +56,7 @@ func (v View) ListAttention(w int) []string {
 	}
 	if m, recent := v.describeNewestSnapshot(); recent {
 		passed = append(passed, m)
-	} else {
+	} else if !v.Verdict.Risks.Has(risk.OldBackup) {
 		warnings = append(warnings, m)
 	}
 	var lines []string
@@ -160,9 +161,7 @@ func (v View) listPassedChecks() []msg.Msg {
 	}) {
 		passed = append(passed, msg.M("ui.dash.check.hashes", "age", v.P.Age(v.Now.Sub(v.Facts.CollectedAt))))
 	}
-	// A verdict has a threat only as its message, and the wizard must not evaluate the certificates a second time.
-	kubernetesDue := slices.ContainsFunc(v.Verdict.Threats, func(m msg.Msg) bool { return m.ID == "threat.kube-certs" })
-	if !kubernetesDue && onAll(func(n nodeops.NodeFacts) bool { return findExpiry(n).Sub(v.Now) >= etcdops.CertSoon }) {
+	if !v.Verdict.Risks.Has(risk.Certificate) && onAll(func(n nodeops.NodeFacts) bool { return findExpiry(n).Sub(v.Now) >= etcdops.CertSoon }) {
 		first := slices.MinFunc(nodes, func(a, b nodeops.NodeFacts) int { return findExpiry(a).Compare(findExpiry(b)) })
 		passed = append(passed, msg.M("ui.dash.check.certs", "d", v.P.Age(findExpiry(first).Sub(v.Now))))
 	}

@@ -37,10 +37,11 @@ func TestAttentionShowsThePotentialLoss(t *testing.T) {
 		DisksLost:     etcdops.LossEstimate{Source: etcdops.LossSourceArchive, Seconds: new(int64(600))},
 		Warnings:      []msg.Msg{msg.M("archive.stopped", "time", "03:00", "dir", "/backup")},
 	}
+	v.Warnings = v.Verdict.PotentialLoss.Warnings // They reach the screen as risks.
 	got := strings.Join(v.ListAttention(200), "\n")
 	for _, want := range []string{
 		"? If all members' databases became corrupt now, the data loss would be unknown: no usable backup was found\n",
-		"· If all nodes' disks failed now, a restore from the WAL archive would lose the last 10m", "novatui snapshot save --follow /backup",
+		"· If all nodes' disks failed now, a restore from the WAL archive would lose the last 10m", "novatui backup --follow /backup",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("no %q in\n%s", want, got)

@@ -108,7 +108,7 @@ func (r Renderer) listDetails(s monitor.Status) []styled {
 func (r Renderer) formatMembers(s monitor.Status) string {
 	switch q := s.Quorum; {
 	case s.State == monitor.QuorumLost && s.Unresponsive > 0:
-		return r.P.T("ui.dash.unresponsive", "count", s.Unresponsive, "voters", q.Voters)
+		return r.P.T("ui.dash.unresponsive", "count", s.Unresponsive) // A fraction would be read as that of the healthy ones.
 	case len(s.Alarms) > 0:
 		return r.P.T("ui.dash.readable", "count", q.Healthy, "voters", q.Voters)
 	default:

@@ -85,7 +85,7 @@ func (p *screen) Init() tea.Cmd {
 func (p *screen) Update(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
 	case listed:
-		if next, found := drills.Next(m.all, m.results); found && len(p.all) == 0 {
+		if next, found := drills.Next(m.all, m.results, false); found && len(p.all) == 0 {
 			p.at = slices.IndexFunc(m.all, func(s drills.Scenario) bool { return s.Name == next.Name })
 		}
 		p.listed = m
@@ -211,7 +211,9 @@ func (p *screen) buildLevel(level []int, w, h int) widget.Panel {
 func (p *screen) buildDetail(w int) widget.Panel {
 	t, words := p.s.T, p.scenarios[p.at].In(p.s.P.Lang())
 	lines := text.Wrap(text.Clean(words.Goal), w)
-	if s := p.scenarios[p.at]; len(s.Missing) > 0 {
+	if s := p.scenarios[p.at]; s.Script.NeedsMachines {
+		lines = append(lines, renderText(p.s, theme.Warn, msg.M("drill.needs-machines", "names", []string{s.Name}), w)...)
+	} else if len(s.Missing) > 0 {
 		lines = append(lines, renderText(p.s, theme.Warn, msg.M("task.unavailable", "name", s.Name, "programs", s.Missing), w)...)
 	}
 	lines = append(lines, "", t.S(theme.Dim, "$ ")+t.S(theme.Command, p.formatCommand()))

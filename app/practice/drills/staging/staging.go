@@ -14,6 +14,7 @@ import (
 	"github.com/novatui/novatui/app/practice/drills"
 	"github.com/novatui/novatui/assets/msg"
 	"github.com/novatui/novatui/etcdops"
+	"github.com/novatui/novatui/etcdops/controlplane"
 	"github.com/novatui/novatui/etcdops/nodeops"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/remote/script"
@@ -51,6 +52,27 @@ type Machines interface {
 // lab is how many members a scenario is made for.
 const lab = 3
 
+// HasOwnControlPlane reports whether every node runs Kubernetes as static pods, from files that are the operator's.
+func HasOwnControlPlane(f etcdops.Facts) bool {
+	traits := f.Platform().Traits()
+	return traits.Pods && !traits.Operated && !slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
+		plane, _ := f.ControlPlane.Node(n.Node)
+		_, found := plane.Manifest(controlplane.APIServer)
+		return !found
+	})
+}
+
+func checkScripted(s drills.Scenario, f etcdops.Facts) error {
+	isLab := func(n nodeops.NodeFacts) bool { return findRoot(nodeops.Host{Config: f.Config, Facts: n}) != "" }
+	switch {
+	case s.Script.NeedsMachines && slices.ContainsFunc(f.Nodes, isLab): // It would break this machine.
+		return msg.Error{Msg: msg.M("drill.needs-machines", "names", []string{s.Name})}
+	case !HasOwnControlPlane(f):
+		return msg.Error{Msg: msg.M("drill.needs-kubeadm", "name", s.Name)}
+	}
+	return nil
+}
+
 // Hit is a fault with the machines that it strikes.
 type Hit struct {
 	damage string
@@ -60,6 +82,9 @@ type Hit struct {
 // Aim finds the machines of a cluster that the faults of a scenario strike. Those of the lab that it is made for are
 // called master-1 to master-3. usual are the nodes of a fault that names none.
 func Aim(s drills.Scenario, f etcdops.Facts, usual func(fault string) []string) ([]Hit, error) {
+	if s.IsScripted() {
+		return nil, checkScripted(s, f)
+	}
 	if len(f.Nodes) != lab || len(f.Members) != lab {
 		return nil, msg.Error{Msg: msg.M("practice.three", "n", len(f.Members))}
 	}
@@ -101,17 +126,18 @@ func Strike(ctx context.Context, on Machines, hits []Hit, tag string) error {
 
 func (hit Hit) strike(ctx context.Context, on Machines, tag string) error {
 	files := hit.damage != Stop && hit.damage != Hang // which etcd must not have open
-	each := func(do func(nodeops.Host) error) error {
-		return errors.Join(remote.Each(hit.hosts, func(_ int, h nodeops.Host) error { return do(h) })...)
+	each := func(build func(nodeops.Host) []remote.Command) error {
+		_, err := Site{on, hit.hosts}.runOnEach(ctx, func(_ bool, h nodeops.Host) []remote.Command { return build(h) })
+		return err
 	}
 	if files {
-		if err := each(func(h nodeops.Host) error { return run(ctx, on, h, h.Service().HoldDown()) }); err != nil {
+		if err := each(func(h nodeops.Host) []remote.Command { return h.Service().HoldDown() }); err != nil {
 			return err
 		}
 	}
-	err := each(func(h nodeops.Host) error { return run(ctx, on, h, []remote.Command{hit.buildCommand(h, tag)}) })
+	err := each(func(h nodeops.Host) []remote.Command { return []remote.Command{hit.buildCommand(h, tag)} })
 	if files { // also where it could not be broken
-		err = errors.Join(err, each(func(h nodeops.Host) error { return run(ctx, on, h, h.Service().LetGoAndStart()) }))
+		err = errors.Join(err, each(func(h nodeops.Host) []remote.Command { return h.Service().LetGoAndStart() }))
 	}
 	return err
 }
@@ -128,10 +154,11 @@ func (hit Hit) buildCommand(h nodeops.Host, tag string) remote.Command {
 	return script.Command("inject-fault.sh", remote.Change, time.Minute, msg.M("command.inject-fault"), args...)
 }
 
-func run(ctx context.Context, on Machines, h nodeops.Host, commands []remote.Command) error {
+// run returns what the commands have printed.
+func run(ctx context.Context, on Machines, h nodeops.Host, commands []remote.Command) (printed string, _ error) {
 	conn, err := on.Conn(ctx, h.Facts.Node)
 	if err != nil {
-		return fmt.Errorf("connecting to %s: %w", h.Facts.Node, err)
+		return "", fmt.Errorf("connecting to %s: %w", h.Facts.Node, err)
 	}
 	for _, c := range commands {
 		ctx, cancel := context.WithTimeout(ctx, c.Timeout)
@@ -141,8 +168,9 @@ func run(ctx context.Context, on Machines, h nodeops.Host, commands []remote.Com
 			err = res.Check(h.Facts.Node, c)
 		}
 		if err != nil {
-			return fmt.Errorf("injecting the fault on %s: %w", h.Facts.Node, err)
+			return "", fmt.Errorf("on %s: %w", h.Facts.Node, err)
 		}
+		printed += string(res.Stdout)
 	}
-	return nil
+	return printed, nil
 }

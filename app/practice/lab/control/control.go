@@ -67,6 +67,8 @@ const (
 	// OpPowerOn switches nodes on again.
 	OpPowerOn = "power-on"
 	OpDown    = "down"
+	OpInstall = "install"
+	OpAnimate = "animate"
 )
 
 // Request is the one line that a client of the control port sends. Ending the connection

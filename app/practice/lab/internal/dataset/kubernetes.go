@@ -54,7 +54,16 @@ func (k Kubernetes) BuildObjects(namespaces []string) []Pair {
 			Status: core.NamespaceStatus{Phase: core.NamespaceActive},
 		})})
 	}
-	return append(all, k.BuildLeases(k.created)...)
+	return append(append(all, k.BuildCounter(k.created)), k.BuildLeases(k.created)...)
+}
+
+// BuildCounter returns a ConfigMap that an application keeps updating, as it is at a time.
+func (k Kubernetes) BuildCounter(at time.Time) Pair {
+	counter := k.buildMeta("last-order", k.uid)
+	counter.Namespace = meta.NamespaceDefault
+	return Pair{"/registry/configmaps/default/last-order", encodeObject("v1", "ConfigMap", &core.ConfigMap{
+		ObjectMeta: counter, Data: map[string]string{"at": at.UTC().Format(time.RFC3339)},
+	})}
 }
 
 // BuildLeases returns the leases of the nodes as renewed at a time.

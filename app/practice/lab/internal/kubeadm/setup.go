@@ -132,7 +132,7 @@ spec:
   - command:
     - %[1]s
     - --%[2]s
-    image: registry.k8s.io/%[1]s
+    image: registry.k8s.io/%[1]s:%[3]s
     name: %[1]s
   hostNetwork: true
   priorityClassName: system-node-critical
@@ -166,10 +166,10 @@ func (n Node) listFlags(component string) []string {
 }
 
 // WriteManifests has the kubelet start components. It ignores a file until the dot is gone from its name.
-func (n Node) WriteManifests(components ...string) error {
+func (n Node) WriteManifests(release string, components ...string) error {
 	const dir = configDir + "/manifests/"
 	for _, name := range components {
-		text := fmt.Appendf(nil, manifest, name, strings.Join(n.listFlags(name), "\n    - --"))
+		text := fmt.Appendf(nil, manifest, name, strings.Join(n.listFlags(name), "\n    - --"), release)
 		err := n.writeFiles(map[string][]byte{dir + "." + name: text})
 		if err == nil {
 			err = os.Rename(n.path(dir+"."+name), n.path(dir+name+".yaml"))
