@@ -276,9 +276,16 @@ func TestAnAbortLeavesTheJobRunningAndResumeJoinsIt(t *testing.T) {
 	}
 	var got remote.Result
 	p = s.plan(numbers+`n 0 10; hold go; n 10 20; touch done`, time.Minute, func(r remote.Result) { got = r })
-	time.AfterFunc(200*time.Millisecond, func() { s.touch("go") })
-	r, res = s.resume(p, r.ID())
-	if res.Outcome != engine.OutcomeDone || s.runs() != 1 || len(s.jobs()) != 1 || string(got.Stdout) != wantLines("line", 20) {
+	// The job must not end before the step has looked whether it is done.
+	o := s.options(p)
+	o.OnEvent = func(e engine.Event) {
+		if e.Type == engine.CommandStart && strings.Contains(e.Line, "hold go") {
+			s.touch("go")
+		}
+	}
+	r, err := engine.Resume(t.Context(), o, r.ID())
+	testkit.Must(t, err)
+	if res = r.Wait(); res.Outcome != engine.OutcomeDone || s.runs() != 1 || len(s.jobs()) != 1 || string(got.Stdout) != wantLines("line", 20) {
 		t.Errorf("%s %v, ran %d times, jobs %v, %q", res.Outcome, res.Err, s.runs(), s.jobs(), got.Stdout)
 	}
 	events, _ = r.Since(0, 0)
