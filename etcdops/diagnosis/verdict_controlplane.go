@@ -221,7 +221,7 @@ func recommendFix(words string, plane []etcdops.Cause) (etcdops.Recommendation, 
 			nodes = append(nodes, f.Node)
 		}
 	}
-	why := msg.M(words, "nodes", nodes, "cause", first.Title, "commands", len(first.Commands) > 0)
+	why := msg.M(words, "nodes", nodes, "cause", first.Title, "commands", len(first.Commands) > 0, "runs", len(first.Actions) > 0)
 	if at < 0 {
 		why = msg.M("plane.rec.wait", "nodes", nodes, "cause", first.Title)
 	}

@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -63,7 +64,7 @@ func (d Driver) PlayOnStaging(ctx context.Context, own *session.Session, s drill
 func (d Driver) play(ctx context.Context, s drills.Scenario, desk *session.Desk, onStaging bool) (string, error) {
 	a := drills.Attempt{Drill: s.Name, At: time.Now(), SeenMS: 1, DecidedMS: 1}
 	for run := 0; ; run++ {
-		facts, v, assessed, err := desk.Collect(ctx)
+		facts, v, assessed, err := awaitAdvice(ctx, desk, s)
 		if err == nil && onStaging { // the repairs confirm themselves
 			err = requireStaging(desk.Session, facts)
 		}
@@ -91,6 +92,26 @@ func (d Driver) play(ctx context.Context, s drills.Scenario, desk *session.Desk,
 		}
 	}
 	return d.summarize(s, a)
+}
+
+// allowForRestarts returns how long to look again. A component in a crash loop is now and then caught while it starts, and
+// has no fix at that moment.
+func allowForRestarts(s drills.Scenario) time.Duration {
+	if s.IsScripted() {
+		return settleLimit / 2
+	}
+	return 0
+}
+
+// awaitAdvice returns a diagnosis with a recommendation, or else the last one.
+func awaitAdvice(ctx context.Context, desk *session.Desk, s drills.Scenario) (f etcdops.Facts, v etcdops.Verdict, assessed []workflows.Assessed, err error) {
+	_ = poll(ctx, allowForRestarts(s), func() error {
+		if f, v, assessed, err = desk.Collect(ctx); err == nil && v.Recommended.Procedure == nodeops.ProcedureNone {
+			return errors.New("nothing is recommended")
+		}
+		return nil
+	})
+	return f, v, assessed, cmp.Or(err, ctx.Err())
 }
 
 // summarize fails unless the attempt passes, and one without any answer does not.
@@ -124,7 +145,11 @@ func (d Driver) repair(ctx context.Context, desk *session.Desk, v etcdops.Verdic
 		return err
 	}
 	r := chooseRepair(s, v, assessed)
-	plan, err := desk.Plan(ctx, r)
+	var plan engine.Plan
+	err = poll(ctx, allowForRestarts(s), func() (err error) {
+		plan, err = desk.Plan(ctx, r)
+		return err
+	})
 	if err != nil {
 		return fmt.Errorf("planning %s: %w", r.Procedure, err)
 	}

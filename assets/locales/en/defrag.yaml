@@ -49,7 +49,7 @@ proof.line.no-quota: "none"
 
 guard.all-healthy.title: "all members must be healthy"
 guard.all-healthy.no-quorum: "quorum is lost ({{.healthy}} healthy, {{.needed}} needed): recover it first"
-guard.all-healthy.block: "{{.member}}: {{.state}}. Defragmentation blocks each member for a while, so repair this one first"
+guard.all-healthy.block: "{{.member}}: {{.state}}. Each member will be out of service for a while, so repair this one first"
 guard.all-healthy.pass:
   one: "the only member is healthy"
   other: "all {{.n}} members are healthy"

@@ -23,8 +23,8 @@ plane.impact.writes.done: "Kubernetes писал в etcd; деплои не пр
 plane.impact.absent: "Kubernetes не проверен: на этих узлах нет API-сервера."
 plane.impact.absent.done: "Kubernetes не проверялся: на этих узлах не было API-сервера."
 
-plane.rec.fix: "Устраните причину на {{.nodes}} ({{.cause}}){{if .commands}} указанными командами{{end}} и повторите диагностику."
-plane.rec.first: "Сначала устраните причину на {{.nodes}} ({{.cause}}){{if .commands}} указанными командами{{end}}: от этого зависит etcd. Затем повторите диагностику."
+plane.rec.fix: "Устраните причину на {{.nodes}} ({{.cause}}){{if .runs}}. novatui внесёт изменение и проверит его.{{else}}{{if .commands}} указанными командами{{end}} и повторите диагностику.{{end}}"
+plane.rec.first: "Сначала устраните причину на {{.nodes}} ({{.cause}}){{if and .commands (not .runs)}} указанными командами{{end}}: от этого зависит etcd. {{if .runs}}novatui внесёт изменение и проверит его.{{else}}Затем повторите диагностику.{{end}}"
 plane.rec.wait: "Подождите минуту ({{.nodes}}: {{.cause}}) и повторите диагностику."
 plane.rec.unexplained: "Kubernetes не может писать, а причина не найдена. Прочитайте лог API-сервера."
 plane.rec.partial: "Проверены не все участники. Чтобы проверить остальных, укажите все узлы кластера."
