@@ -208,14 +208,15 @@ func TestTableHasTheWorstClusterFirst(t *testing.T) {
 	r.expect(exitUsage, "status", "--cluster", "no-such-name")
 }
 
-// BenchmarkStatusAll checks many cluster files, which lead to three labs in turn.
+// BenchmarkStatusAll checks many cluster files, which lead to three labs in turn. Each has one node, because the nodes'
+// work is on this machine too.
 func BenchmarkStatusAll(b *testing.B) {
 	var labs []string
-	r := rota{newArchiveLab(b, 3)}
-	for _, l := range []*archiveLab{r.archiveLab, newArchiveLab(b, 3), newArchiveLab(b, 3)} {
+	r := rota{newArchiveLab(b, 1)}
+	for _, l := range []*archiveLab{r.archiveLab, newArchiveLab(b, 1), newArchiveLab(b, 1)} {
 		labs = append(labs, rota{l}.readClusterFile())
 	}
-	for _, size := range []struct{ working, silent int }{{1, 0}, {3, 0}, {30, 0}, {0, 1}, {25, 5}} {
+	for _, size := range []struct{ working, silent int }{{1, 0}, {3, 0}, {30, 0}, {0, 1}, {3, 5}} {
 		b.Run(fmt.Sprint(size.working, "-working-", size.silent, "-silent"), func(b *testing.B) {
 			r.t, r.home = b, b.TempDir()
 			for i := range size.working {
