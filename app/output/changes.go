@@ -21,9 +21,11 @@ type Changes struct {
 type nodeChanges struct {
 	Node string `json:"node"`
 	// Compared is false for a node whose files were not read. Recorded is when its record was last written.
-	Compared bool         `json:"compared"`
-	Recorded time.Time    `json:"recorded,omitzero"`
-	Files    []fileChange `json:"files"`
+	Compared bool      `json:"compared"`
+	Recorded time.Time `json:"recorded,omitzero"`
+	// Unrecorded are the programs that the record lacks.
+	Unrecorded []string     `json:"unrecorded,omitempty"`
+	Files      []fileChange `json:"files"`
 }
 
 // fileChange is a change.File without what only a plan needs.
@@ -37,7 +39,8 @@ func NewChanges(f etcdops.Facts, v etcdops.Verdict) Changes {
 	all := Changes{Schema: "novatui/changes/v1", Nodes: []nodeChanges{}}
 	for _, n := range v.Kubernetes.Nodes {
 		plane, _ := f.ControlPlane.Node(n.Node)
-		node := nodeChanges{Node: n.Node, Compared: plane.Baseline.IsCompared, Recorded: plane.Baseline.Recorded, Files: []fileChange{}}
+		b := plane.Baseline
+		node := nodeChanges{Node: n.Node, Compared: b.IsCompared, Recorded: b.Recorded, Unrecorded: b.Unrecorded, Files: []fileChange{}}
 		for _, file := range n.Changes {
 			file.Edits = slices.Clone(file.Edits)
 			for i := range file.Edits {
@@ -74,6 +77,8 @@ func (n nodeChanges) describeUnchanged() msg.Msg {
 		return msg.M("change.not-read", "node", n.Node)
 	case n.Recorded.IsZero():
 		return msg.M("change.no-record", "node", n.Node)
+	case len(n.Unrecorded) > 0:
+		return msg.M("change.part-recorded", "node", n.Node, "programs", n.Unrecorded)
 	}
 	return msg.M("change.none", "node", n.Node, "time", msg.Stamp(n.Recorded))
 }

@@ -21,7 +21,8 @@ list_unit() {
 	done
 }
 
-report_age() { printf '@process %s\nage=%s\n' "$1" "$(ps -o etimes= -p "$2" 2>/dev/null)"; }
+# report_age PROGRAM PID: with its own time, because a busy node takes seconds to get here.
+report_age() { printf '@process %s\nage=%s\nnow=%s\n' "$1" "$(ps -o etimes= -p "$2" 2>/dev/null)" "$(date +%s)"; }
 
 # send_config FILE: its text, unless it has a key.
 send_config() { grep -qsE 'PRIVATE KEY|client-key-data|EncryptionConfiguration' -- "$1" || send_file text "$1"; }

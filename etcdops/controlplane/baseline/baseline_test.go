@@ -238,6 +238,22 @@ func TestRecordHasOnlyWhatHasWorked(t *testing.T) {
 	}
 }
 
+func TestProgramThatTheRecordLacksIsNamed(t *testing.T) {
+	t.Parallel()
+	n := newTestNode(t)
+	n.write("/var/lib/kubelet/config.yaml", "maxPods: 110\n")
+	for _, want := range [][]string{{controlplane.Kubelet}, nil} {
+		s := n.survey(controlplane.Details{})
+		if len(want) > 0 {
+			s.started[controlplane.Kubelet] = s.now
+		}
+		testkit.Must(t, s.Record(t.Context(), localConn{}))
+		if got := n.survey(controlplane.Details{}).Describe().Unrecorded; !slices.Equal(got, want) {
+			t.Errorf("unrecorded are %q, want %q", got, want)
+		}
+	}
+}
+
 func TestUpgradeKeepsWhatWasAddedAndLosesWhatIsRejected(t *testing.T) {
 	t.Parallel()
 	n, file := newTestNode(t), locateManifest(controlplane.APIServer)

@@ -57,7 +57,14 @@ func (s *Survey) Describe() change.Baseline {
 			last = r.served
 		}
 	}
-	return change.Baseline{IsCompared: true, Recorded: s.toOperatorTime(last)}
+	described := change.Baseline{IsCompared: true, Recorded: s.toOperatorTime(last)}
+	for _, e := range s.entries {
+		isRecorded := slices.ContainsFunc(s.record, func(r recorded) bool { return r.program == e.program })
+		if !isRecorded && e.program != change.Host && s.files[e.path].access != (change.Access{}) {
+			described.Unrecorded = lists.AppendNew(described.Unrecorded, e.program)
+		}
+	}
+	return described
 }
 
 // locateCopy returns where the record has the content of a file, or would have it.

@@ -85,7 +85,7 @@ func (s *Survey) addSection(section controlplane.Section) {
 		s.now = parseTime(values["now"])
 	case "process":
 		if age, err := strconv.ParseInt(strings.TrimSpace(values["age"]), 10, 32); err == nil {
-			s.started[section.Arg] = s.now.Add(-time.Duration(age) * time.Second)
+			s.started[section.Arg] = parseTime(values["now"]).Add(-time.Duration(age) * time.Second)
 		}
 	case "backup":
 		s.backup = section.Arg

@@ -202,6 +202,8 @@ type Baseline struct {
 	IsCompared bool `json:"is_compared,omitempty"`
 	// Recorded is when the node's record was last written; zero if it has none.
 	Recorded time.Time `json:"recorded,omitzero"`
+	// Unrecorded are the programs of which the record has no file.
+	Unrecorded []string `json:"unrecorded,omitempty"`
 }
 
 // Upgrade is a run of kubeadm upgrade that has not ended on a node. It is zero if there is none.
