@@ -176,7 +176,11 @@ func (s *supervisor) startControlPlane(ctx context.Context, release string) erro
 		return err
 	}
 	for _, n := range s.nodes {
-		if err := n.plane().WriteManifests(release, kubeadm.APIServer, kubeadm.ControllerManager, kubeadm.Scheduler); err != nil {
+		components := []string{kubeadm.APIServer, kubeadm.ControllerManager, kubeadm.Scheduler}
+		if n == first { // A manifest that is newer than its process is not recorded.
+			components = components[1:]
+		}
+		if err := n.plane().WriteManifests(release, components...); err != nil {
 			return err
 		}
 	}
