@@ -65,6 +65,7 @@ type Run struct {
 	recorder recorder
 	values   values
 	facts    facts
+	uploads  uploads
 	lease    runLease
 	jobs     Jobs
 	asker    Asker

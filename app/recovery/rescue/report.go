@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/novatui/novatui/etcdops/data/remains"
 	"github.com/novatui/novatui/internal/text/untrusted"
 )
 
@@ -58,7 +59,7 @@ type Report struct {
 	// Objects are sorted by status, the worst first, then opaque ones first, and by key.
 	Objects []Object
 	// LostRevisions are writes to unknown keys. LostRanges are older, and had an unknown number of objects.
-	LostRevisions, LostRanges []Span
+	LostRevisions, LostRanges []remains.Span
 	// AuthUncertain means that etcd's users and roles may be older, or are missing.
 	AuthUncertain bool
 	// ReachesLogEnd means that Revision is that of the log's last entry.
