@@ -39,8 +39,6 @@ type Facts struct {
 	// HashRevision is the revision at which the nodes' Hash was taken; 0 when
 	// no common one could be asked for.
 	HashRevision int64 `json:"hash_revision"`
-	// Unhashed means that the members' databases are large, and only their keys were counted and found equal.
-	Unhashed bool `json:"unhashed,omitempty"`
 	// FullBackup is the snapshot of the newest full backup on the operator's machine. Only blank nodes need one.
 	FullBackup string `json:"full_backup,omitempty"`
 	// FullBackupContinued means that a WAL archive beside it may have later writes.

@@ -11,7 +11,6 @@ import (
 	"github.com/novatui/novatui/etcdops/data/ancestry"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/nodeops"
-	"github.com/novatui/novatui/internal/lists"
 )
 
 // Recovery is a way to get back data that no snapshot has. Its result is a new snapshot, which a restore uses.
@@ -40,7 +39,7 @@ func (f Facts) CanReplay(s nodeops.Snapshot) bool {
 // WasRestoredFrom reports whether a node has the whole WAL of a restore whose source had a copy's history and revision.
 func (f Facts) WasRestoredFrom(c etcddb.Copy) bool {
 	return slices.ContainsFunc(f.Copies.Restores, func(r ancestry.Restore) bool {
-		isSource := r.Source.Revision == c.Revision && (len(r.Source.Members) == 0 || lists.Overlap(r.Source.Members, c.ListMemberIDs()))
+		isSource := r.Source.Revision == c.Revision && (len(r.Source.Members) == 0 || ShareMember(r.Source.Members, c.ListMemberIDs()))
 		return isSource && slices.ContainsFunc(f.Nodes, func(n nodeops.NodeFacts) bool {
 			return n.Reachable && n.WAL.FirstEntry == 1 && slices.Contains(r.Founded, n.Log.MemberID)
 		})

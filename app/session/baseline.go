@@ -84,9 +84,9 @@ func (p *prober) recordBaseline(ctx context.Context, f etcdops.Facts, v etcdops.
 }
 
 // Inspect is Diagnose for a person who asks how the cluster is. On one that works, it also finds the edits that the next
-// restart will meet. A node that cannot be read has none. It may leave a large database unread, so no plan is made from it.
+// restart will meet. A node that cannot be read has none.
 func (s *Session) Inspect(ctx context.Context) (etcdops.Facts, etcdops.Verdict, error) {
-	f, v, err := s.diagnoseWith(ctx, s.collector.Glance)
+	f, v, err := s.Diagnose(ctx)
 	if err == nil && v.State == etcdops.ClusterHealthy && !v.Kubernetes.IsBroken() {
 		f, v, _ = s.AddChanges(ctx, f, v)
 	}

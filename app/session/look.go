@@ -35,8 +35,6 @@ type prober struct {
 	endedHolders atomic.Pointer[[]string]
 	// ahead is of the look for nodes that nobody named, or of lookAhead. A diagnosis uses it once, and only while it is fresh.
 	ahead atomic.Pointer[etcdops.Facts]
-	// diagnosed is when the facts of the last diagnosis were collected, and when it ended.
-	diagnosed atomic.Pointer[period]
 	// outage is the last diagnosis that knew since when writes fail.
 	outage atomic.Pointer[planning.Stored]
 
@@ -47,23 +45,9 @@ type prober struct {
 	verdict func() etcdops.Verdict
 }
 
-type period struct{ from, to time.Time }
-
 // Diagnose collects facts and judges them.
 func (s *Session) Diagnose(ctx context.Context) (etcdops.Facts, etcdops.Verdict, error) {
-	return s.diagnoseWith(ctx, s.collector.Collect)
-}
-
-// RecallDiagnosis returns the diagnosis that has just ended, unless anything was collected since.
-func (s *Session) RecallDiagnosis() (f etcdops.Facts, v etcdops.Verdict, found bool) {
-	return s.prober.recallDiagnosis()
-}
-
-// look collects the facts for a diagnosis.
-type look func(context.Context) (etcdops.Facts, error)
-
-func (s *Session) diagnoseWith(ctx context.Context, collect look) (etcdops.Facts, etcdops.Verdict, error) {
-	f, v, err := s.prober.diagnoseWith(ctx, collect)
+	f, v, err := s.prober.diagnose(ctx)
 	if err != nil {
 		return f, v, err
 	}
@@ -89,16 +73,16 @@ func (p *prober) newCollector(cluster inventory.Cluster, conns collect.Conns) *c
 }
 
 // collect asks every node and etcd for everything, and remembers the answer.
-func (p *prober) collect(ctx context.Context, collect look) (f etcdops.Facts, err error) {
+func (p *prober) collect(ctx context.Context) (f etcdops.Facts, err error) {
 	errs := remote.Each([]func(){
-		func() { f, err = p.collectWith(ctx, collect) },
+		func() { f, err = p.collectWith(ctx, p.collector.Collect) },
 		diagnosis.Preload,
 	}, func(_ int, task func()) error { task(); return nil })
 	return f, cmp.Or(err, errors.Join(errs...))
 }
 
 // collectWith remembers the facts that collect returns.
-func (p *prober) collectWith(ctx context.Context, collect look) (etcdops.Facts, error) {
+func (p *prober) collectWith(ctx context.Context, collect func(context.Context) (etcdops.Facts, error)) (etcdops.Facts, error) {
 	f, err := collect(ctx)
 	f = p.programs.Equip(ctx, p.conns, f)
 	p.conns.retrySilent()
@@ -155,33 +139,16 @@ func (p *prober) dateOutage(f etcdops.Facts, v etcdops.Verdict) etcdops.Verdict 
 	return v
 }
 
+// diagnose collects the facts and evaluates them, a second time if a data directory was emptied in between.
 func (p *prober) diagnose(ctx context.Context) (etcdops.Facts, etcdops.Verdict, error) {
-	return p.diagnoseWith(ctx, p.collector.Collect)
-}
-
-// diagnoseWith collects the facts and evaluates them, a second time if a data directory was emptied in between.
-func (p *prober) diagnoseWith(ctx context.Context, collect look) (etcdops.Facts, etcdops.Verdict, error) {
-	f, v, err := p.diagnoseOnce(ctx, collect)
+	f, v, err := p.diagnoseOnce(ctx)
 	if err == nil && mayBeWipedSinceProbe(f) {
-		f, v, err = p.diagnoseOnce(ctx, collect)
+		f, v, err = p.diagnoseOnce(ctx)
 	}
-	if err == nil {
-		f, v, err = p.withChanges(ctx, f, v)
+	if err != nil {
+		return f, v, err
 	}
-	if err == nil {
-		p.diagnosed.Store(&period{f.CollectedAt, time.Now()})
-	}
-	return f, v, err
-}
-
-func (p *prober) recallDiagnosis() (f etcdops.Facts, v etcdops.Verdict, found bool) {
-	const lasts = 3 * time.Second
-	last := p.diagnosed.Load()
-	f, verdict := p.peek()
-	if last == nil || !last.from.Equal(f.CollectedAt) || time.Since(last.to) > lasts {
-		return f, v, false
-	}
-	return f, verdict(), true
+	return p.withChanges(ctx, f, v)
 }
 
 // mayBeWipedSinceProbe reports whether the probe saw a WAL where the later search found only the database that a failed
@@ -193,12 +160,12 @@ func mayBeWipedSinceProbe(f etcdops.Facts) bool {
 	})
 }
 
-func (p *prober) diagnoseOnce(ctx context.Context, collect look) (f etcdops.Facts, v etcdops.Verdict, err error) {
+func (p *prober) diagnoseOnce(ctx context.Context) (f etcdops.Facts, v etcdops.Verdict, err error) {
 	ahead := p.ahead.Swap(nil)
 	if ahead != nil && time.Since(ahead.CollectedAt) <= lookAheadFor {
 		f, err = p.keep(p.programs.Equip(ctx, p.conns, *ahead), nil)
 	} else {
-		f, err = p.collect(ctx, collect)
+		f, err = p.collect(ctx)
 	}
 	if err != nil {
 		return f, etcdops.Verdict{}, err
@@ -216,11 +183,8 @@ func (p *prober) needsSearch(f etcdops.Facts, v etcdops.Verdict) bool {
 	return isDown || diagnosis.DataInDoubt(f, v) || p.collector.NeedsLocalSearch(f)
 }
 
-// diagnoseSince is diagnose without what has just been probed, after the given time: etcd, or everything.
+// diagnoseSince is diagnose, but probes only the control plane if etcd has just been probed, after the given time.
 func (p *prober) diagnoseSince(ctx context.Context, since time.Time) (etcdops.Facts, etcdops.Verdict, error) {
-	if f, v, found := p.recallDiagnosis(); found && !since.IsZero() && f.CollectedAt.After(since) {
-		return f, v, nil
-	}
 	if f, _ := p.peek(); !since.IsZero() && f.CollectedAt.After(since) && time.Since(f.CollectedAt) < lookAheadFor {
 		f = p.collector.AddControlPlane(ctx, f)
 		p.ahead.Store(&f)

@@ -74,8 +74,7 @@ func (s *Session) PlanData(ctx context.Context, r DataRequest) (Planned, error) 
 		return Planned{}, refuse(msg.Error{Msg: msg.M("newest.openshift")})
 	}
 	p := dataPlanner{Session: s, r: r, job: rollforward.Request{
-		Conns: s, IndexRemains: s.collector.IndexRemains, Dir: s.Dirs.Saved(), Name: FileName(s.cluster.Name),
-		Facts: r.Facts, Until: r.Until, Progress: r.Progress,
+		Conns: s, Dir: s.Dirs.Saved(), Name: FileName(s.cluster.Name), Facts: r.Facts, Until: r.Until, Progress: r.Progress,
 	}}
 	if r.Recovery == etcdops.RecoveryRescue {
 		p.opened.Request.Gone = r.Request.Gone

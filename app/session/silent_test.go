@@ -26,7 +26,7 @@ func TestASilentHostIsWaitedForOnce(t *testing.T) {
 	if _, err := (looking{s.conns}).Conn(t.Context(), "a"); !errors.Is(err, silent) {
 		t.Errorf("the first look dials: %v", err)
 	}
-	if f, err := s.prober.collect(t.Context(), s.collector.Collect); err != nil || f.Nodes[0].Reachable {
+	if f, err := s.prober.collect(t.Context()); err != nil || f.Nodes[0].Reachable {
 		t.Errorf("%+v, %v", f.Nodes, err)
 	}
 	if _, err := (looking{s.conns}).Conn(t.Context(), "a"); err == nil || errors.Is(err, silent) {
@@ -52,7 +52,7 @@ func TestARunKnowsWhoIsSilent(t *testing.T) {
 		if _, err := (looking{s.conns}).Conn(t.Context(), "a"); !errors.Is(err, silent) {
 			t.Errorf("a look of the run dials: %v", err)
 		}
-		if _, err := s.prober.collect(t.Context(), s.collector.Collect); err != nil {
+		if _, err := s.prober.collect(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 	}

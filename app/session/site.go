@@ -39,7 +39,7 @@ func (s site) Collect(ctx context.Context, prev etcdops.Facts, nodes []string) (
 func (s site) Status(ctx context.Context, prev etcdops.Facts) (etcdops.Facts, error) {
 	_, verdict := s.prober.peek()
 	if verdict == nil {
-		return s.prober.collect(ctx, s.collector.Collect)
+		return s.prober.collect(ctx)
 	}
 	f, err := s.collector.Status(ctx, prev)
 	if err != nil {

@@ -132,11 +132,11 @@ func (b *builder) releaseCommand(claim entry) string {
 // warnOfDefinitions names the CRDs that the output needs. They are not part of it: they outlive a namespace, and an
 // old one must not replace an upgraded one.
 func (b *builder) warnOfDefinitions() {
-	seen := map[string]bool{}
-	for _, id := range b.plan.Objects {
-		if isCustom(id) && !seen[id.Kind] {
-			seen[id.Kind] = true
-			crd := kubeobject.Object{Kind: "CustomResourceDefinition", Name: id.Kind}
+	var seen []string
+	for _, e := range b.restored {
+		if isCustom(e.id) && !slices.Contains(seen, e.id.Kind) {
+			seen = append(seen, e.id.Kind)
+			crd := kubeobject.Object{Kind: "CustomResourceDefinition", Name: e.id.Kind}
 			b.warn(crd, msg.M("undelete.warn.crd"), b.getCommand(crd))
 		}
 	}
@@ -165,28 +165,24 @@ func (b *builder) addSteps() {
 	step := func(text msg.Msg, command string) {
 		b.plan.Steps = append(b.plan.Steps, Note{Text: text, Command: command})
 	}
-	restored := b.plan.Objects
-	if len(restored) > 0 {
+	if len(b.restored) > 0 {
 		b.plan.Steps = b.kubectl.listSetup()
 	}
-	for _, id := range restored {
-		if id.Kind != "PersistentVolumeClaim" {
-			continue
-		}
-		if e := b.decode(id); e.stored.Disk() != "" && b.isRetained(e.stored) {
+	for _, e := range b.restored {
+		if e.stored.Disk() != "" && b.isRetained(e.stored) {
 			step(msg.M("undelete.step.release", "volume", e.stored.Disk()), b.releaseCommand(e))
 		}
 	}
-	i := slices.IndexFunc(restored, func(id kubeobject.Object) bool { return id.Kind == "ServiceAccount" && id.Name == "default" })
+	i := slices.IndexFunc(b.restored, func(e entry) bool { return e.id.Kind == "ServiceAccount" && e.id.Name == "default" })
 	switch {
-	case len(restored) == 0:
+	case len(b.restored) == 0:
 	case i < 0:
 		step(msg.M("undelete.step.create"), b.kubectl.format("create", "-f", "FILE"))
 	case !b.createsNamespace():
 		step(msg.M("undelete.step.account"), b.kubectl.format("apply", "--server-side", "-f", "FILE"))
 	default:
 		// Kubernetes creates this account with the namespace, and a pod gets its pull secrets only when it is created.
-		prepared, _ := b.decode(restored[i]).stored.Prepare()
+		prepared, _ := b.restored[i].stored.Prepare()
 		account, _ := json.Marshal(prepared.Object) // Manifest has marshalled it
 		step(msg.M("undelete.step.namespace"), b.kubectl.format("create", "-f", "FILE", "-l", core.LabelMetadataName+"="+b.Name))
 		step(msg.M("undelete.step.account"), shellLine("printf", "%s", string(account))+" | "+b.kubectl.format("apply", "--server-side", "-f", "-"))

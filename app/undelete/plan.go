@@ -55,23 +55,16 @@ type Plan struct {
 
 // entry is an object that comes back.
 type entry struct {
-	id     kubeobject.Object
-	stored objects.Stored
-}
-
-// ranked is an object that is wanted. It is decoded again when its turn comes, so that a namespace of large values is not
-// in memory several times.
-type ranked struct {
-	id   kubeobject.Object
-	rank int
+	id       kubeobject.Object
+	stored   objects.Stored
+	manifest string
 }
 
 type builder struct {
 	Request
-	store  store
-	plan   Plan
-	wanted []ranked
-	yaml   strings.Builder
+	store    store
+	plan     Plan
+	restored []entry
 }
 
 // Build plans a request from the values of its Selection. In a namespace, an object that cannot be read is reported
@@ -83,17 +76,22 @@ func Build(r Request, selected etcddb.Selected) (Plan, error) {
 		return Plan{}, err
 	}
 	for _, id := range found {
-		if err := b.tolerate(id, b.choose(id)); err != nil {
-			return Plan{}, err
+		if err := b.add(id); err != nil && r.IsNamespace() {
+			b.plan.Missing = append(b.plan.Missing, Note{Object: id, Text: reason(err)})
+		} else if err != nil {
+			return Plan{}, b.unreadable(id, err)
 		}
 	}
-	slices.SortStableFunc(b.wanted, func(x, y ranked) int { return cmp.Compare(x.rank, y.rank) })
-	for _, o := range b.wanted {
-		if err := b.tolerate(o.id, b.add(o)); err != nil {
-			return Plan{}, err
-		}
+	slices.SortStableFunc(b.restored, func(x, y entry) int { return cmp.Compare(x.stored.Rank(), y.stored.Rank()) })
+	if len(b.restored) > 0 {
+		b.plan.rank = b.restored[0].stored.Rank()
 	}
-	b.plan.YAML = b.yaml.String()
+	var manifests []string
+	for _, e := range b.restored {
+		manifests, b.plan.Objects = append(manifests, e.manifest), append(b.plan.Objects, e.id)
+		b.describe(e)
+	}
+	b.plan.YAML = strings.Join(manifests, "---\n")
 	for _, id := range shadowed {
 		b.warn(id, msg.M("undelete.warn.shadowed"), r.getCommand(id))
 	}
@@ -104,18 +102,6 @@ func Build(r Request, selected etcddb.Selected) (Plan, error) {
 	}
 	b.addSteps()
 	return b.plan, nil
-}
-
-// tolerate notes an object of a namespace that cannot be read, and returns the error of any other.
-func (b *builder) tolerate(id kubeobject.Object, err error) error {
-	switch {
-	case err == nil:
-	case b.IsNamespace():
-		b.plan.Missing = append(b.plan.Missing, Note{Object: id, Text: reason(err)})
-	default:
-		return b.unreadable(id, err)
-	}
-	return nil
 }
 
 func reason(err error) msg.Msg {
@@ -141,8 +127,8 @@ func (b *builder) unreadable(id kubeobject.Object, err error) error {
 	return &Error{What: msg.M("undelete.note", "object", id.String(), "text", translated.Msg), Hint: hint}
 }
 
-// choose decides whether an object comes back. One that was requested by name always does.
-func (b *builder) choose(id kubeobject.Object) error {
+// add decides whether an object comes back. One that was requested by name always does.
+func (b *builder) add(id kubeobject.Object) error {
 	if b.isUnchosen() && id.Generated() {
 		b.plan.Recreated = append(b.plan.Recreated, id)
 		return nil
@@ -159,32 +145,12 @@ func (b *builder) choose(id kubeobject.Object) error {
 		b.plan.Skipped = append(b.plan.Skipped, Note{id, msg.M("undelete.skip.finished"), b.getCommand(id)})
 		return nil
 	}
-	b.wanted = append(b.wanted, ranked{id, o.Rank()})
-	return nil
-}
-
-// add writes an object's manifest and its notes.
-func (b *builder) add(o ranked) error {
-	e := b.decode(o.id)
-	manifest, err := e.stored.Manifest()
+	manifest, err := o.Manifest()
 	if err != nil {
 		return err
 	}
-	if len(b.plan.Objects) == 0 {
-		b.plan.rank = o.rank
-	} else {
-		b.yaml.WriteString("---\n")
-	}
-	b.yaml.Write(manifest)
-	b.plan.Objects = append(b.plan.Objects, o.id)
-	b.describe(e)
+	b.restored = append(b.restored, entry{id, o, string(manifest)})
 	return nil
-}
-
-// decode returns an object that choose has accepted.
-func (b *builder) decode(id kubeobject.Object) entry {
-	stored, _ := objects.Decode(b.store[id])
-	return entry{id, stored}
 }
 
 // isRecreated reports whether a controller creates an object. For Endpoints the Service decides: Kubernetes writes them

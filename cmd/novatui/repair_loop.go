@@ -120,12 +120,8 @@ func (o *repairLoop) continueRun(ctx context.Context, s *session.Session, run en
 }
 
 func (o *repairLoop) diagnose(ctx context.Context, s *session.Session) (d diagnosed, next workflows.Next, err error) {
-	// A run ends with a diagnosis. Only if that leaves something to do is another one needed.
-	var isRecalled bool
-	if d.facts, d.verdict, isRecalled = s.RecallDiagnosis(); !isRecalled || !workflows.ChooseNext(s.Advise(d.facts, d.verdict)).Works {
-		if d.facts, d.verdict, err = s.Diagnose(ctx); err != nil {
-			return d, next, err
-		}
+	if d.facts, d.verdict, err = s.Diagnose(ctx); err != nil {
+		return d, next, err
 	}
 	d.verdict, d.assessed = s.Advise(d.facts, d.verdict)
 	d.held, d.runs = s.Runs().Unfinished(ctx, d.facts)

@@ -21,7 +21,6 @@ import (
 	"github.com/novatui/novatui/etcdops/data/kubeobject"
 	"github.com/novatui/novatui/etcdops/data/mirrorpod"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
-	"github.com/novatui/novatui/etcdops/data/remains"
 	"github.com/novatui/novatui/internal/etcdutlcmd"
 	"github.com/novatui/novatui/internal/text/untrusted"
 )
@@ -89,10 +88,10 @@ func serve(ctx context.Context, request protocol.Request, in io.Reader, out io.W
 		return r.WriteResponse(out, etcddb.Search(ctx, r.Places))
 	case *protocol.Index:
 		index, err := etcddb.ReadPackedIndex(ctx, r.Root, r.File)
-		return writeIndex(r, out, index, err)
-	case *protocol.Remains:
-		index, err := remains.ReadIndex(r.File)
-		return writeIndex(&r.Index, out, index, err)
+		if err != nil {
+			return fmt.Errorf("indexing %s: %w", r.File, err)
+		}
+		return r.WriteResponse(out, index)
 	case *protocol.Inspect:
 		inspection, err := etcddb.Inspect(ctx, r.Root, r.File)
 		if errors.Is(err, fs.ErrNotExist) {
@@ -125,13 +124,6 @@ func serve(ctx context.Context, request protocol.Request, in io.Reader, out io.W
 		return r.WriteResponse(out, result)
 	}
 	return serveEncryption(ctx, request, in, out)
-}
-
-func writeIndex(r *protocol.Index, out io.Writer, index etcddb.Index, err error) error {
-	if err != nil {
-		return fmt.Errorf("indexing %s: %w", r.File, err)
-	}
-	return r.WriteResponse(out, index)
 }
 
 func serveMembers(ctx context.Context, r *protocol.Members, out io.Writer) error {

@@ -42,7 +42,6 @@ type Collector struct {
 	search  copySearch
 	closer  closerCache
 	usage   usageMeter
-	hasher  hasher
 
 	baselines Baselines
 
@@ -65,7 +64,6 @@ func NewCollector(cfg nodeops.Config, nodes []remote.Node, conns Conns) *Collect
 		search: copySearch{reader: reader},
 		closer: closerCache{access: access, byNode: map[string]closer{}},
 		usage:  usageMeter{access: access},
-		hasher: hasher{clients: clients, largeBytes: defaultQuota},
 
 		baselines: Baselines{access: access, mirrors: map[string]mirrorReading{}, surveys: map[string]takenSurvey{}},
 	}
@@ -83,33 +81,24 @@ func (c *Collector) Close() error {
 // own facts; the error is for what makes the whole impossible: no nodes, or the
 // context ended.
 func (c *Collector) Collect(ctx context.Context) (etcdops.Facts, error) {
-	return c.collectAll(ctx, diagnostic)
-}
-
-// Glance is Collect without reading a large database, as long as all members look healthy and have as many keys.
-func (c *Collector) Glance(ctx context.Context) (etcdops.Facts, error) {
-	return c.collectAll(ctx, glancing)
-}
-
-func (c *Collector) collectAll(ctx context.Context, d depth) (etcdops.Facts, error) {
-	f, err := c.collect(ctx, make(planeProbes, len(c.nodes)), d)
+	f, err := c.collect(ctx, make(planeProbes, len(c.nodes)))
 	if err != nil {
 		return f, err
 	}
 	if c.login.prompt(ctx, f.Auth) { // here and not in a run, whose steps have deadlines
 		c.clients.forgetGrants()
-		return c.collectAll(ctx, d)
+		return c.Collect(ctx)
 	}
-	c.usage.fill(ctx, &f, d != glancing)
+	c.usage.fill(ctx, &f)
 	return f, ctx.Err()
 }
 
 // CollectEtcd is Collect without the control plane, which no guard and no step depends on.
 func (c *Collector) CollectEtcd(ctx context.Context) (etcdops.Facts, error) {
-	return c.collect(ctx, nil, thorough)
+	return c.collect(ctx, nil)
 }
 
-func (c *Collector) collect(ctx context.Context, probes planeProbes, d depth) (etcdops.Facts, error) {
+func (c *Collector) collect(ctx context.Context, probes planeProbes) (etcdops.Facts, error) {
 	if len(c.nodes) == 0 {
 		return etcdops.Facts{}, errors.New("collecting facts: no nodes")
 	}
@@ -127,7 +116,7 @@ func (c *Collector) collect(ctx context.Context, probes planeProbes, d depth) (e
 		return nil
 	})
 	f.LoginTook = etcdops.Millis(slices.Max(logins).Milliseconds())
-	f, err := c.complete(ctx, f, answers, errs, d)
+	f, err := c.complete(ctx, f, answers, errs)
 	if err == nil {
 		nodes, members := slices.Clone(f.Nodes), slices.Clone(f.Members)
 		var plane controlplane.Facts
@@ -182,17 +171,17 @@ func (c *Collector) CollectNodes(ctx context.Context, prev etcdops.Facts, names 
 		}
 		return nil
 	})
-	f, err := c.complete(ctx, f, answers, errs, thorough)
+	f, err := c.complete(ctx, f, answers, errs)
 	c.closer.fill(ctx, &f, false)
 	return f, err
 }
 
 // complete finishes a look that began at f.CollectedAt.
-func (c *Collector) complete(ctx context.Context, f etcdops.Facts, answers []answer, errs []error, d depth) (etcdops.Facts, error) {
+func (c *Collector) complete(ctx context.Context, f etcdops.Facts, answers []answer, errs []error) (etcdops.Facts, error) {
 	c.finish(ctx, &f, answers, errs)
 	c.clients.askStrangers(ctx, &f)
 	c.awaitLeader(ctx, &f, answers, errs)
-	c.hasher.fill(ctx, &f, d)
+	c.clients.fillHashes(ctx, &f)
 	c.access.fillLogs(ctx, &f)
 	f.Copies = c.search.recall(&f)
 	adoptStoredMembers(&f)

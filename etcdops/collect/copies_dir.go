@@ -15,7 +15,7 @@ import (
 func ChooseInDirectory(ctx context.Context, root, dir string) (string, error) {
 	search, cancel := context.WithTimeout(ctx, treeLimit)
 	defer cancel()
-	findings := etcddb.Local{Root: root}.Search(search, []string{dir}, nil)
+	findings := etcddb.SearchLocal(search, root, []string{dir}, nil)
 	if err := ctx.Err(); err != nil {
 		return "", fmt.Errorf("searching %s: %w", dir, err)
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
@@ -61,12 +62,16 @@ func (l LocalBackups) markCurrent(copies []etcdops.Copy) {
 
 // localFiles is the collector's access to the operator's machine.
 type localFiles struct {
-	list   func() LocalBackups
-	memory etcddb.Memory
+	list func() LocalBackups
+
+	mu sync.Mutex
+	// inspected keeps what was read of each chosen file: the search and the plan both ask, and a read takes seconds.
+	inspected map[string]localInspection
 }
 
-func (l *localFiles) open() etcddb.Local {
-	return etcddb.Local{Root: l.listBackups().Scratch, Memory: &l.memory}
+type localInspection struct {
+	etcddb.Inspection
+	file os.FileInfo
 }
 
 // UseLocalBackups lets FindCopies find the backups on the operator's machine too. list must not access those.
@@ -109,7 +114,7 @@ func (l *localFiles) findCopies(ctx context.Context, f etcdops.Facts, local Loca
 func (l *localFiles) search(ctx context.Context, f etcdops.Facts, local LocalBackups) (found localFindings) {
 	for _, path := range local.Chosen {
 		// Of any other file the plan says what is wrong with it.
-		if x, err := l.open().Inspect(ctx, path); err == nil && (x.Problem == "" || x.Problem == etcddb.ProblemEmpty) {
+		if x, err := l.inspect(ctx, path); err == nil && (x.Problem == "" || x.Problem == etcddb.ProblemEmpty) {
 			found.copies = append(found.copies, etcdops.NewLocalCopy(x.Copy))
 		}
 	}
@@ -126,7 +131,7 @@ func (l *localFiles) search(ctx context.Context, f etcdops.Facts, local LocalBac
 	}
 	ctx, cancel := context.WithTimeout(ctx, readFor)
 	defer cancel()
-	findings := l.open().Search(ctx, nil, files)
+	findings := etcddb.SearchLocal(ctx, local.Scratch, nil, files)
 	found.unsearched = findings.Unsearched
 	for _, one := range findings.Copies {
 		listed := slices.ContainsFunc(found.copies, func(c etcdops.Copy) bool { return c.Path == one.Path })
@@ -148,11 +153,39 @@ func isOwnBackup(f etcdops.Facts, file etcddb.Copy, saved []etcdops.SavedSnapsho
 	})
 }
 
+// inspect verifies a file, unless it is unchanged since the last time.
+func (l *localFiles) inspect(ctx context.Context, path string) (etcddb.Inspection, error) {
+	l.mu.Lock()
+	known, ok := l.inspected[path]
+	l.mu.Unlock()
+	if ok && known.isCurrent() {
+		return known.Inspection, nil
+	}
+	x, err := etcddb.InspectLocal(ctx, l.listBackups().Scratch, path)
+	if err != nil {
+		return x, err
+	}
+	if info, err := os.Stat(x.File()); err == nil && x.Problem == "" && x.Doubt.Reason == "" { // the operator may fix the others
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		if l.inspected == nil {
+			l.inspected = map[string]localInspection{}
+		}
+		l.inspected[path] = localInspection{x, info}
+	}
+	return x, nil
+}
+
+func (x localInspection) isCurrent() bool {
+	now, err := os.Stat(x.File())
+	return err == nil && os.SameFile(now, x.file) && now.Mode() == x.file.Mode() && now.Size() == x.SizeBytes && now.ModTime().Equal(x.Modified)
+}
+
 // InspectLocalSnapshot is NodePrograms.InspectSnapshot for a file on the operator's machine. A file that cannot be
 // read is reported in Snapshot.Error; the error is that of the context.
 func (c *Collector) InspectLocalSnapshot(ctx context.Context, path string) (nodeops.Snapshot, error) {
 	s := nodeops.NewSnapshot(etcdops.LocalNode, path)
-	x, err := c.reader.local.open().Inspect(ctx, path)
+	x, err := c.reader.local.inspect(ctx, path)
 	if err != nil {
 		s.Error = remote.Clean(err.Error())
 		return s, ctx.Err()
@@ -172,7 +205,7 @@ const treeLimit = 20 * time.Second
 func (c *Collector) ChooseLocalSnapshot(ctx context.Context, f etcdops.Facts, dir string) (string, error) {
 	search, cancel := context.WithTimeout(ctx, treeLimit)
 	defer cancel()
-	findings := c.reader.local.open().Search(search, []string{dir}, nil)
+	findings := etcddb.SearchLocal(search, c.reader.local.listBackups().Scratch, []string{dir}, nil)
 	if err := ctx.Err(); err != nil {
 		return "", fmt.Errorf("searching %s: %w", dir, err)
 	}
@@ -210,23 +243,15 @@ func chooseNewest(f etcdops.Facts, dir string, unsearched []string) (string, err
 	return list[at].Path, nil
 }
 
-// describeChosen returns a text that changes with the chosen files.
-func (l LocalBackups) describeChosen() string {
+// describeFiles returns a text that changes when a search would find other files, as far as that is known without one.
+func describeFiles(f *etcdops.Facts, local LocalBackups) string {
 	var b strings.Builder
-	for _, path := range l.Chosen {
-		fmt.Fprintln(&b, path)
+	fmt.Fprintln(&b, local.Changed.UnixNano(), local.Chosen)
+	for _, path := range local.Chosen {
 		if info, err := os.Stat(path); err == nil {
 			fmt.Fprintln(&b, info.Size(), info.ModTime().UnixNano())
 		}
 	}
-	return b.String()
-}
-
-// describeNodes returns a text that changes when a search of the nodes would find something else, as far as that is known
-// without one.
-func describeNodes(f *etcdops.Facts, local LocalBackups) string {
-	var b strings.Builder
-	fmt.Fprintln(&b, local.Changed.UnixNano())
 	for _, n := range f.Nodes {
 		for _, s := range n.Snapshots {
 			fmt.Fprintln(&b, n.Node, s.Path, s.SizeBytes)

@@ -31,7 +31,6 @@ type copySearch struct {
 	passed passedTag
 	// compareFiles: see CompareFiles.
 	compareFiles atomic.Bool
-	onNodes      atomic.Pointer[nodeFindings]
 
 	mu   sync.Mutex
 	last etcdops.CopiesFacts
@@ -64,36 +63,26 @@ func (s *copySearch) find(ctx context.Context, f *etcdops.Facts) error {
 		return nil
 	}
 	failed, local := s.listFailures(), s.reader.local.listBackups()
-	nodeStamp, known := fmt.Sprintln(len(failed), describeNodes(f, local)), s.recall(f)
-	stamp := nodeStamp + local.describeChosen()
-	isCurrent := time.Since(known.LookedAt) < searchLifetime(known) && slices.Equal(listFileMarks(known), marksOf(f))
-	if isCurrent && known.Stamp == stamp {
+	stamp, known := fmt.Sprintln(len(failed), describeFiles(f, local)), s.recall(f)
+	if time.Since(known.LookedAt) < searchLifetime(known) && slices.Equal(listFileMarks(known), marksOf(f)) && known.Stamp == stamp {
 		f.Copies = known
 		return nil
 	}
-	began := time.Now()
-	f.Copies = etcdops.CopiesFacts{LookedAt: began, Unseen: map[string]string{}, Unsearched: map[string][]string{}, Stamp: stamp}
-	before, onNodes := *f, s.onNodes.Load()
+	f.Copies = etcdops.CopiesFacts{LookedAt: time.Now(), Unseen: map[string]string{}, Unsearched: map[string][]string{}, Stamp: stamp}
+	before := *f
 	var here localFindings
 	var stored map[string]etcdops.StoredMembers
 	remote.Each([]func(){
-		func() {
-			// Choosing another file of this machine, as a replay does, changes nothing on the nodes.
-			if !isCurrent || onNodes == nil || onNodes.stamp != nodeStamp || !onNodes.at.Equal(known.LookedAt) {
-				onNodes = s.searchNodes(ctx, before, nodeStamp)
-			}
-		},
+		func() { s.searchNodes(ctx, f) },
 		func() { stored = s.reader.access.readStoredMembers(ctx, before) },
 		func() { here = s.reader.local.findCopies(ctx, before, local) },
 	}, func(_ int, search func()) error { search(); return nil })
-	s.onNodes.Store(onNodes)
-	onNodes.addTo(f)
 	f.Copies.List, f.Copies.LocalDirs, f.Copies.Stored = append(f.Copies.List, here.copies...), here.dirs, stored
 	if len(here.unsearched) > 0 {
 		f.Copies.Unsearched[etcdops.LocalNode] = here.unsearched
 	}
 	s.evaluate(ctx, f, failed)
-	f.Copies.Took = etcdops.Millis(time.Since(began).Milliseconds())
+	f.Copies.Took = etcdops.Millis(time.Since(f.Copies.LookedAt).Milliseconds())
 	if errors.Is(ctx.Err(), context.Canceled) { // if it were kept, the nodes would count as unsearchable for minutes
 		return ctx.Err()
 	}
@@ -113,7 +102,7 @@ func (s *copySearch) evaluate(ctx context.Context, f *etcdops.Facts, failed []et
 func (s *copySearch) update(found etcdops.CopiesFacts) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.last.LookedAt.Equal(found.LookedAt) && s.last.Stamp == found.Stamp {
+	if s.last.LookedAt.Equal(found.LookedAt) {
 		s.last = found
 	}
 }
@@ -124,35 +113,22 @@ func (s *copySearch) keep(found etcdops.CopiesFacts) {
 	s.last = found
 }
 
-// nodeFindings is a search of all nodes, in their order.
-type nodeFindings struct {
-	at         time.Time
-	stamp      string
-	copies     [][]etcdops.Copy
-	unsearched [][]string
-	errs       []error
-}
-
-func (s *copySearch) searchNodes(ctx context.Context, f etcdops.Facts, stamp string) *nodeFindings {
-	found := &nodeFindings{at: f.Copies.LookedAt, stamp: stamp, copies: make([][]etcdops.Copy, len(f.Nodes)), unsearched: make([][]string, len(f.Nodes))}
-	found.errs = remote.Each(f.Nodes, func(i int, n nodeops.NodeFacts) (err error) {
-		found.copies[i], found.unsearched[i], err = s.copiesOn(ctx, n)
+// searchNodes adds the copies on all nodes to f.Copies.
+func (s *copySearch) searchNodes(ctx context.Context, f *etcdops.Facts) {
+	found := make([][]etcdops.Copy, len(f.Nodes))
+	unsearched := make([][]string, len(f.Nodes))
+	errs := remote.Each(f.Nodes, func(i int, n nodeops.NodeFacts) (err error) {
+		found[i], unsearched[i], err = s.copiesOn(ctx, n)
 		return err
 	})
-	return found
-}
-
-// addTo adds the findings to f.Copies, which are then as old as they are.
-func (found *nodeFindings) addTo(f *etcdops.Facts) {
-	f.Copies.LookedAt = found.at
 	for i, n := range f.Nodes {
-		if err := found.errs[i]; err != nil {
-			f.Copies.Unseen[n.Node] = remote.Clean(err.Error())
+		if errs[i] != nil {
+			f.Copies.Unseen[n.Node] = remote.Clean(errs[i].Error())
 		}
-		if len(found.unsearched[i]) > 0 {
-			f.Copies.Unsearched[n.Node] = found.unsearched[i]
+		if len(unsearched[i]) > 0 {
+			f.Copies.Unsearched[n.Node] = unsearched[i]
 		}
-		f.Copies.List = append(f.Copies.List, etcdops.AddServedCopy(n, ofThisEtcd(*f, n, slices.Clone(found.copies[i])))...)
+		f.Copies.List = append(f.Copies.List, etcdops.AddServedCopy(n, ofThisEtcd(*f, n, found[i]))...)
 	}
 }
 

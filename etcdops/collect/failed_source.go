@@ -83,7 +83,7 @@ func (r copyReader) hasSameContent(ctx context.Context, f etcdops.Facts, file et
 func (r copyReader) hasSameChecksum(ctx context.Context, f etcdops.Facts, file etcddb.Copy, was nodeops.Snapshot) bool {
 	samePlace := file.Node == was.Node && file.Path == was.Path // decides where the file cannot be read
 	if file.Node == etcdops.LocalNode {
-		now, err := r.local.open().Inspect(ctx, file.Path)
+		now, err := r.local.inspect(ctx, file.Path)
 		return err != nil && samePlace || err == nil && now.ContentSHA256 == was.ContentSHA256
 	}
 	n, _ := f.NodeByName(file.Node)

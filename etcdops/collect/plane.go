@@ -52,7 +52,7 @@ func (c *Collector) AddControlPlane(ctx context.Context, f etcdops.Facts) etcdop
 	f.ControlPlane = c.clients.finishPlane(ctx, f.Nodes, probes)
 	f.Network = c.access.measureNetwork(ctx, listNetworkNodes(f, f.ControlPlane.Nodes))
 	f.StarVault = c.surveyStarVault(ctx, f.Nodes, f.Members)
-	c.usage.fill(ctx, &f, true)
+	c.usage.fill(ctx, &f)
 	return f
 }
 

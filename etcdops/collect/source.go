@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 	"time"
@@ -33,7 +32,7 @@ type copyReader struct {
 // indexOf is the index of one copy.
 func (r copyReader) indexOf(ctx context.Context, f *etcdops.Facts, of etcdops.Copy) (etcddb.Index, error) {
 	if of.Node == etcdops.LocalNode {
-		return r.local.open().ReadIndex(ctx, of.Path)
+		return etcddb.ReadPackedIndex(ctx, r.local.listBackups().Scratch, of.Path)
 	}
 	n, _ := f.NodeByName(of.Node)
 	if of.Kind == etcddb.Member {
@@ -56,17 +55,10 @@ func (c *Collector) Index(ctx context.Context, f etcdops.Facts, of etcdops.Copy)
 	return c.reader.indexOf(ctx, &f, of)
 }
 
-// IndexRemains lists the writes that are left in the corrupt database of a node's member.
-func (c *Collector) IndexRemains(ctx context.Context, n nodeops.NodeFacts) (etcddb.Index, error) {
-	var request protocol.Remains
-	request.File = path.Join(n.Data.Actual(), "member/snap/db")
-	return queryAgent(ctx, c.access, n, &request, callLimits{timeout: nodeops.BulkTimeout, maxOutput: indexOutput})
-}
-
 // Inspect looks into a file on a node.
 func (c *Collector) Inspect(ctx context.Context, f etcdops.Facts, of etcdops.Copy) (x etcddb.Inspection, err error) {
 	if of.Node == etcdops.LocalNode {
-		return c.reader.local.open().Inspect(ctx, of.Path)
+		return c.reader.local.inspect(ctx, of.Path)
 	}
 	n, _ := f.NodeByName(of.Node)
 	request := &protocol.Inspect{Target: protocol.Target{File: of.Path, Root: n.Root}}

@@ -33,8 +33,8 @@ type usageMeter struct {
 	last keptUsage
 }
 
-// fill measures the fullest database if the quota is reached or near. Short of an alarm, a large one needs mayTakeLong.
-func (m *usageMeter) fill(ctx context.Context, f *etcdops.Facts, mayTakeLong bool) {
+// fill measures the fullest database if the quota is reached or near.
+func (m *usageMeter) fill(ctx context.Context, f *etcdops.Facts) {
 	var n nodeops.NodeFacts
 	alarm := len(f.OutOfSpace()) > 0
 	for _, other := range f.Nodes {
@@ -43,9 +43,6 @@ func (m *usageMeter) fill(ctx context.Context, f *etcdops.Facts, mayTakeLong boo
 		}
 	}
 	if n.Node == "" || m.access.programs == nil || !alarm && !n.NearQuota() && n.TightQuota().Zero() {
-		return
-	}
-	if !alarm && !mayTakeLong && n.Endpoint.DBSize > defaultQuota {
 		return
 	}
 	m.mu.Lock()

@@ -42,7 +42,7 @@ func listRisks(view clusterView, causes causeList, seats seatList, absent []stri
 		list = append(list, risk.New(risk.TwoMembers, msg.M("threat.two")))
 	}
 	platform := view.facts.Platform().Traits()
-	list = slices.Concat(list, warnOfConfiguredMembers(view), warnOfUnhashed(view.facts))
+	list = append(list, warnOfConfiguredMembers(view)...)
 	requests := view.facts.Kubernetes.Requests
 	for _, r := range requests[:min(len(requests), enough)] {
 		list = append(list, risk.New(risk.CertificateRequest, msg.M("threat.request", "by", r.By, "name", r.Name, "client", platform.AdminClient)))
@@ -213,14 +213,6 @@ func warnOfConfiguredMembers(view clusterView) risk.List {
 		return nil
 	}
 	return risk.List{risk.New(risk.Unverified, msg.M("threat.members-configured"))}
-}
-
-// warnOfUnhashed says what a quick look at large databases has left out.
-func warnOfUnhashed(f etcdops.Facts) risk.List {
-	if !f.Unhashed {
-		return nil
-	}
-	return risk.List{risk.New(risk.Unverified, msg.M("threat.unhashed"))}
 }
 
 // warnOfRestart returns what a node that works will meet when it is next started.

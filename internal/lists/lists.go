@@ -30,8 +30,3 @@ func AppendNew[T comparable](list []T, values ...T) []T {
 func Without[T comparable](list, unwanted []T) []T {
 	return slices.DeleteFunc(slices.Clone(list), func(element T) bool { return slices.Contains(unwanted, element) })
 }
-
-// Overlap reports whether two lists have a value in common.
-func Overlap[T comparable](a, b []T) bool {
-	return slices.ContainsFunc(a, func(value T) bool { return slices.Contains(b, value) })
-}

@@ -65,7 +65,6 @@ type Run struct {
 	recorder recorder
 	values   values
 	facts    facts
-	uploads  uploads
 	lease    runLease
 	jobs     Jobs
 	asker    Asker

@@ -9,12 +9,10 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"sync"
 	"syscall"
 	"time"
 
 	"github.com/novatui/novatui/assets/msg"
-	"github.com/novatui/novatui/internal/ctxio"
 	"github.com/novatui/novatui/remote"
 )
 
@@ -36,7 +34,7 @@ func (x *Exec) Upload(ctx context.Context, file LocalFile, node string, write re
 	if to.Stdin != "" || to.Detach {
 		return fmt.Errorf("uploading to %s: %q takes no input", node, to.Short())
 	}
-	f, err := x.run.uploads.open(ctx, file)
+	f, err := file.open(ctx)
 	if err != nil {
 		return err
 	}
@@ -55,14 +53,8 @@ func (x *Exec) Upload(ctx context.Context, file LocalFile, node string, write re
 	return nil
 }
 
-// uploads has the files that a run has verified, so that one which goes to several nodes is hashed once.
-type uploads struct {
-	mu       sync.Mutex
-	verified map[LocalFile]fs.FileInfo
-}
-
-// open returns a file if it has the expected content.
-func (u *uploads) open(ctx context.Context, l LocalFile) (*os.File, error) {
+// open returns the file if it has the expected content.
+func (l LocalFile) open(ctx context.Context) (*os.File, error) {
 	f, err := os.OpenFile(l.Path, os.O_RDONLY|syscall.O_NONBLOCK, 0) // a pipe of that name would block
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, msg.Error{Msg: msg.M("engine.upload-absent", "path", l.Path)}
@@ -70,31 +62,15 @@ func (u *uploads) open(ctx context.Context, l LocalFile) (*os.File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the file to upload: %w", err)
 	}
-	if err := u.verify(ctx, l, f); err != nil {
+	sum := sha256.New()
+	_, err = io.Copy(sum, &countingReader{ctx: ctx, from: io.NewSectionReader(f, 0, l.SizeBytes+1), report: func(int64) {}})
+	if err == nil && hex.EncodeToString(sum.Sum(nil)) != l.SHA256 {
+		err = msg.Error{Msg: msg.M("engine.upload-changed", "path", l.Path)}
+	}
+	if err != nil {
 		return nil, errors.Join(fmt.Errorf("verifying the file to upload: %w", err), f.Close())
 	}
 	return f, nil
-}
-
-func (u *uploads) verify(ctx context.Context, l LocalFile, f *os.File) error {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	now, err := f.Stat()
-	if was := u.verified[l]; err != nil || was != nil && os.SameFile(was, now) && was.Size() == now.Size() && was.ModTime().Equal(now.ModTime()) {
-		return err
-	}
-	sum := sha256.New()
-	if _, err := io.Copy(sum, ctxio.NewReader(ctx, io.NewSectionReader(f, 0, l.SizeBytes+1))); err != nil {
-		return err
-	}
-	if hex.EncodeToString(sum.Sum(nil)) != l.SHA256 {
-		return msg.Error{Msg: msg.M("engine.upload-changed", "path", l.Path)}
-	}
-	if u.verified == nil {
-		u.verified = map[LocalFile]fs.FileInfo{}
-	}
-	u.verified[l] = now
-	return nil
 }
 
 // countingReader reports how much has been read, and ends with its context.

@@ -15,6 +15,7 @@ import (
 	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/remote"
 	"github.com/novatui/novatui/workflows/engine"
+	"github.com/novatui/novatui/workflows/live"
 	"github.com/novatui/novatui/workflows/stepkit"
 	"github.com/novatui/novatui/workflows/verify"
 )
@@ -29,6 +30,8 @@ const (
 	startLimit = 2 * time.Minute
 	// podEndTime is how long a restarted kubelet may take to end a pod whose manifest is gone.
 	podEndTime = 20 * time.Second
+	// pollInterval is long because each diagnosis takes processor time from the components that are starting.
+	pollInterval = 2 * time.Second
 )
 
 // awaitOutcome diagnoses until the fix on the nodes has taken effect, or the limit has passed. A trial ends
@@ -42,12 +45,8 @@ func (sb Steps) awaitOutcome(ctx context.Context, x *engine.Exec, nodes []string
 	if awaitsStart && sb.removesManifest(nodes) {
 		earliest = earliest.Add(podEndTime)
 	}
-	var down []string
-	if awaitsStart {
-		down = sb.listDownAPIs(nodes)
-	}
 	crashes := map[string][]string{}
-	err := sb.diagnoseUntil(ctx, x, msg.M("fix.wait", "nodes", nodes), down, func(ctx context.Context) (bool, error) {
+	err := live.Poll(ctx, x, 3*startLimit, pollInterval, msg.M("fix.wait", "nodes", nodes), func(ctx context.Context) (bool, error) {
 		f, now, err := site.Diagnose(ctx)
 		if err != nil {
 			return false, fmt.Errorf("diagnosing after the fix: %w", err)

@@ -2,7 +2,8 @@ package snapshotview
 
 import (
 	"fmt"
-	"strings"
+	"reflect"
+	"slices"
 
 	"github.com/novatui/novatui/assets/msg"
 )
@@ -14,21 +15,16 @@ const aboutObject = "undelete.note"
 // recurs with other values takes its short form, ID.again. Every command is kept, in its order.
 func MergeNotes(notes []Note) []Note {
 	var merged []Note
-	places, names := map[string]int{}, map[int][]string{}
 	for _, n := range countCommon(notes) {
-		if n.Text.ID != aboutObject || n.Command != "" {
+		at := slices.IndexFunc(merged, func(o Note) bool {
+			return n.Text.ID == aboutObject && n.Command+o.Command == "" && reflect.DeepEqual(n.Text.Args["text"], o.Text.Args["text"])
+		})
+		if at < 0 {
 			merged = append(merged, n)
 			continue
 		}
-		text := fmt.Sprintf("%#v", n.Text.Args["text"])
-		at, found := places[text]
-		if !found {
-			at, places[text], merged = len(merged), len(merged), append(merged, n)
-		}
-		names[at] = append(names[at], fmt.Sprint(n.Text.Args["object"]))
-	}
-	for at, objects := range names {
-		merged[at].Text = msg.M(aboutObject, "object", strings.Join(objects, ", "), "text", merged[at].Text.Args["text"])
+		names := fmt.Sprintf("%v, %v", merged[at].Text.Args["object"], n.Text.Args["object"])
+		merged[at].Text = msg.M(aboutObject, "object", names, "text", n.Text.Args["text"])
 	}
 	seen := map[string]bool{}
 	for i, n := range merged {

@@ -160,7 +160,7 @@ func (f *follower) findBase(ctx context.Context, member nodeops.EndpointFacts) e
 			continue
 		}
 		f.base.tried = append(f.base.tried, file.Name())
-		x, err := etcddb.Local{Root: f.Scratch}.Inspect(ctx, filepath.Join(f.Dir, file.Name()))
+		x, err := etcddb.InspectLocal(ctx, f.Scratch, filepath.Join(f.Dir, file.Name()))
 		usable := err == nil && x.Problem == "" && x.Doubt.Reason == "" && x.Packing == etcddb.Plain
 		if usable && locateSnapshot(x.Copy).mayPrecede(locateMember(member)) && !slices.ContainsFunc(archived, func(h historyDir) bool { return h.continues(x.Copy) }) {
 			return x.Copy

@@ -54,7 +54,7 @@ func (r Request) listCandidates(ctx context.Context, facts etcdops.Facts) []etcd
 	dir, _ := filepath.Abs(r.Local.Path) // It exists.
 	dir, _, _ = etcddb.ResolveLinks(dir)
 	var found []etcdops.Copy
-	for _, c := range (etcddb.Local{Root: string(r.Dirs)}).Search(ctx, []string{dir}, nil).Copies {
+	for _, c := range etcddb.SearchLocal(ctx, string(r.Dirs), []string{dir}, nil).Copies {
 		c.Node = etcdops.LocalNode
 		found = append(found, etcdops.Copy{Copy: c})
 	}

@@ -17,7 +17,6 @@ import (
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
-	"github.com/novatui/novatui/remote"
 )
 
 // Job is what a replay needs.
@@ -140,7 +139,7 @@ func (p pass) fit(ctx context.Context) (pass, error) {
 
 // Copy is Run without any entry, for an intact database that no WAL continues.
 func Copy(base etcddb.Copy, path string) error {
-	err := copyDatabase(base, path)
+	err := copyDatabase(base.Path, path)
 	if err == nil {
 		err = withStore(path, func(s *store) error {
 			s.finish(raftlog.EntryID{Term: base.Term, Index: base.Applied})
@@ -168,7 +167,7 @@ type pass struct {
 
 // openCopy opens a fresh copy of the snapshot.
 func (p pass) openCopy(use func(*store) error) error {
-	err := copyDatabase(p.Base, p.path)
+	err := copyDatabase(p.Base.Path, p.path)
 	if err == nil && p.restore != nil {
 		err = p.restore.write(p.path, p.Base.Revision)
 	}
@@ -206,21 +205,22 @@ func (p pass) run(ctx context.Context, visit func(*store, raftlog.Entry) (stop b
 }
 
 // copyDatabase copies a snapshot without the hash at its end. A database is a multiple of a sector long.
-func copyDatabase(from etcddb.Copy, to string) error {
+func copyDatabase(from, to string) error {
 	const sector = 512
-	source, err := os.Open(from.Path)
+	source, err := os.Open(from)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = source.Close() }()
+	info, err := source.Stat()
+	if err != nil {
+		return err
+	}
 	target, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
 	}
-	_, err = io.CopyN(target, source, from.SizeBytes/sector*sector)
-	if !etcddb.IsUnchanged(from.Path, from.SizeBytes, from.Modified) {
-		err = fmt.Errorf("%s has changed since it was verified", from.Path)
-	}
+	_, err = io.CopyN(target, source, info.Size()/sector*sector)
 	return errors.Join(err, target.Close())
 }
 
@@ -231,9 +231,7 @@ func MakeSnapshot(path string) error {
 		return err
 	}
 	hash := sha256.New()
-	// One waits for the disk, and the other for a processor.
-	tasks := []func() error{file.Sync, func() error { _, err := io.Copy(hash, file); return err }}
-	if err = errors.Join(remote.Each(tasks, func(_ int, task func() error) error { return task() })...); err == nil {
+	if _, err = io.Copy(hash, file); err == nil {
 		_, err = file.Write(hash.Sum(nil))
 	}
 	if err = errors.Join(err, file.Sync(), file.Close()); err != nil {

@@ -56,7 +56,7 @@ func restoreMember(t *testing.T, source etcddb.Copy, bump int64, serve func(*sto
 		Name: "a", PeerURLs: []string{peer}, InitialCluster: "a=" + peer, InitialClusterToken: token,
 	}))
 	db, backup := filepath.Join(dir, "member/snap/db"), filepath.Join(t.TempDir(), "backup.db")
-	check(t, errors.Join(copyDatabase(etcddb.Read(db), backup), MakeSnapshot(backup)))
+	check(t, errors.Join(copyDatabase(db, backup), MakeSnapshot(backup)))
 	var requests []*pb.InternalRaftRequest
 	check(t, withStore(db, func(s *store) error {
 		requests = serve(s)

@@ -3,8 +3,10 @@ package rescue
 import (
 	"cmp"
 	"encoding/binary"
+	"encoding/json"
 	"slices"
 
+	"go.etcd.io/etcd/api/v3/authpb"
 	"go.etcd.io/etcd/server/v3/lease/leasepb"
 	"go.etcd.io/etcd/server/v3/storage/backend"
 	"go.etcd.io/etcd/server/v3/storage/schema"
@@ -12,7 +14,6 @@ import (
 
 	"github.com/novatui/novatui/etcdops/data/boltpages"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
-	"github.com/novatui/novatui/etcdops/data/remains"
 )
 
 // leases is what the databases and the log tell about etcd's leases.
@@ -27,7 +28,7 @@ type leases struct {
 func readLeases(l *ledger) *leases {
 	s := &leases{ttls: map[int64]int64{}, revoked: map[int64]uint64{}, keys: map[int64]map[string]bool{}, tracked: map[int64]bool{}}
 	for _, db := range l.dbs {
-		elements, intact := db.ReadBucket(schema.Lease)
+		elements, intact := db.readBucket(schema.Lease)
 		for _, e := range elements {
 			var lease leasepb.Lease
 			if proto.Unmarshal(e.Value, &lease) == nil && string(e.Key) == string(formatLeaseID(lease.ID)) && lease.TTL > 0 {
@@ -41,7 +42,7 @@ func readLeases(l *ledger) *leases {
 		}
 	}
 	for _, r := range l.records {
-		s.attach(r.Key, r.Lease)
+		s.attach(r.key, r.lease)
 	}
 	return s
 }
@@ -93,12 +94,12 @@ type bucketCopy struct {
 }
 
 // copyBuckets returns some buckets of the first member's database in which all of them are intact, and that database.
-func (l *ledger) copyBuckets(buckets ...backend.Bucket) (copies []bucketCopy, from *remains.Database) {
+func (l *ledger) copyBuckets(buckets ...backend.Bucket) (copies []bucketCopy, from *database) {
 	for _, db := range l.dbs {
 		copies = nil
 		for _, bucket := range buckets {
-			elements, intact := db.ReadBucket(bucket)
-			if intact && !slices.ContainsFunc(elements, func(e boltpages.Element) bool { return !remains.IsValidElement(bucket, e) }) {
+			elements, intact := db.readBucket(bucket)
+			if intact && !slices.ContainsFunc(elements, func(e boltpages.Element) bool { return !isValidElement(bucket, e) }) {
 				copies = append(copies, bucketCopy{bucket, elements})
 			}
 		}
@@ -107,4 +108,28 @@ func (l *ledger) copyBuckets(buckets ...backend.Bucket) (copies []bucketCopy, fr
 		}
 	}
 	return nil, nil
+}
+
+func isValidElement(bucket backend.Bucket, e boltpages.Element) bool {
+	var user authpb.User
+	var role authpb.Role
+	switch bucket.ID() {
+	case schema.AuthUsers.ID():
+		return proto.Unmarshal(e.Value, &user) == nil && string(user.Name) == string(e.Key) && isText(user.Password)
+	case schema.AuthRoles.ID():
+		return proto.Unmarshal(e.Value, &role) == nil && string(role.Name) == string(e.Key)
+	case schema.Members.ID():
+		return isText(e.Key) && json.Valid(e.Value)
+	case schema.Cluster.ID():
+		return isText(e.Key) && isText(e.Value)
+	}
+	return isText(e.Key) && !e.IsBucket
+}
+
+// isAuthEnabled reports whether the root says so, or cannot tell.
+func (r root) isAuthEnabled() bool {
+	elements, intact := r.readBucket(schema.Auth)
+	return !intact || slices.ContainsFunc(elements, func(e boltpages.Element) bool {
+		return string(e.Key) == string(schema.AuthEnabledKeyName) && string(e.Value) != "\x00"
+	})
 }

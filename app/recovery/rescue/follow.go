@@ -11,7 +11,6 @@ import (
 
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
-	"github.com/novatui/novatui/etcdops/data/remains"
 )
 
 // A WAL has requests, not their outcomes, and etcd's applier needs an exact database to find those: one lost key would
@@ -34,7 +33,7 @@ func hashPut(key, value []byte, lease int64) uint64 {
 // findAnchors returns revisions by the index of their entry, and marks the records whose value the log confirms.
 func (l *ledger) findAnchors(ctx context.Context, log raftlog.Log) (map[uint64]int64, error) {
 	type match struct {
-		copies  []*remains.Record
+		copies  []*record
 		entries int
 		index   uint64
 		// admitted means that the lock of that entry, if it has one, fits the record's revisions.
@@ -42,8 +41,8 @@ func (l *ledger) findAnchors(ctx context.Context, log raftlog.Log) (map[uint64]i
 	}
 	matches := map[uint64]match{}
 	for _, r := range l.records {
-		if !r.Deleted && !r.Cut {
-			hash := hashPut([]byte(r.Key), r.Value, r.Lease)
+		if !r.deleted && !r.cut {
+			hash := hashPut([]byte(r.key), r.value, r.lease)
 			matches[hash] = match{copies: append(matches[hash].copies, r)}
 		}
 	}
@@ -55,16 +54,16 @@ func (l *ledger) findAnchors(ctx context.Context, log raftlog.Log) (map[uint64]i
 		for _, put := range raftlog.ListPuts(e.Request) {
 			hash := hashPut(put.Key, put.Value, put.Lease)
 			if m, found := matches[hash]; found {
-				matches[hash] = match{m.copies, m.entries + 1, e.Index, !locked || lock.Admits(m.copies[0].Create, m.copies[0].Revision)}
+				matches[hash] = match{m.copies, m.entries + 1, e.Index, !locked || lock.Admits(m.copies[0].create, m.copies[0].revision)}
 			}
 		}
 	}
 	anchors := map[uint64]int64{}
 	for _, m := range matches {
 		for _, r := range m.copies {
-			r.Logged = m.entries > 0
+			r.logged = m.entries > 0
 		}
-		if revision := m.copies[0].Revision; m.entries == 1 && m.admitted && revision == m.copies[len(m.copies)-1].Revision {
+		if revision := m.copies[0].revision; m.entries == 1 && m.admitted && revision == m.copies[len(m.copies)-1].revision {
 			anchors[m.index] = revision
 		}
 	}
@@ -82,7 +81,7 @@ type segment struct {
 	// failed means that the rest of the entries cannot be followed.
 	failed bool
 	// writes have the last record of each key, and certainWrites those before any guess.
-	writes, certainWrites map[string]*remains.Record
+	writes, certainWrites map[string]*record
 }
 
 // follower turns the entries of a log into records.
@@ -95,8 +94,8 @@ type follower struct {
 	// firstLost is the first revision that may have had the last write of an unknown key.
 	firstLost int64
 	// accepted has the last record of each key in the followed revisions.
-	accepted map[string]*remains.Record
-	followed []remains.Span
+	accepted map[string]*record
+	followed []Span
 	// reached is the last entry that the ledger is known to include.
 	reached uint64
 	// outdated has, by key, the highest revision and version that it is known to have left behind.
@@ -118,7 +117,7 @@ func (f *follower) followLog(ctx context.Context, log raftlog.Log, progress func
 	if err != nil || !f.isReachable(anchors, log.End.Index) {
 		return false, err
 	}
-	f.failed, f.firstLost = true, f.findLost().FindNext(0)
+	f.failed, f.firstLost = true, f.findLost().findNext(0)
 	var first, previous uint64
 	for e, err := range log.ReadAllRequests(ctx) {
 		if err != nil {
@@ -137,7 +136,7 @@ func (f *follower) followLog(ctx context.Context, log raftlog.Log, progress func
 			f.reached = e.Index
 		}
 		// The consistent index may confirm a segment, but not refute it: the last leaf may be stale.
-		if db := f.dbs[0]; e.Index == db.Index && !f.failed && f.revision == db.TreeLast && !db.Holes.Contains(remains.Endless) {
+		if db := f.dbs[0]; e.Index == db.index && !f.failed && f.revision == db.treeLast && !db.holes.contains(endless) {
 			f.reachAnchor(f.revision)
 		}
 		if progress != nil {
@@ -149,7 +148,7 @@ func (f *follower) followLog(ctx context.Context, log raftlog.Log, progress func
 	}
 	f.addAccepted()
 	// The entries that could not be followed may have changed any key.
-	f.endLost = f.endLost || !complete && log.End.Index > f.dbs[0].Index
+	f.endLost = f.endLost || !complete && log.End.Index > f.dbs[0].index
 	return complete, nil
 }
 
@@ -169,18 +168,18 @@ func (f *follower) reachAnchor(revision int64) {
 	verified := !f.failed && f.revision == revision
 	if verified {
 		for _, r := range f.writes {
-			r.Guessed = false
+			r.guessed = false
 		}
 		f.accept(f.writes, revision)
-	} else if gap := f.missing.FindLast(revision); gap > f.start {
+	} else if gap := f.missing.findLast(revision); gap > f.start {
 		f.gap = max(f.gap, gap)
 	}
-	f.segment = segment{start: revision, verified: verified, revision: revision, certain: revision, writes: map[string]*remains.Record{}}
+	f.segment = segment{start: revision, verified: verified, revision: revision, certain: revision, writes: map[string]*record{}}
 }
 
-func (f *follower) accept(writes map[string]*remains.Record, last int64) {
+func (f *follower) accept(writes map[string]*record, last int64) {
 	maps.Copy(f.accepted, writes)
-	f.followed = append(f.followed, remains.Span{First: f.start + 1, Last: last})
+	f.followed = append(f.followed, Span{f.start + 1, last})
 }
 
 // acceptTail takes the entries after the last anchor, and reports whether these were all. Nothing verifies a guess
@@ -207,13 +206,13 @@ func (f *follower) addAccepted() {
 	for _, r := range f.accepted {
 		f.addRecord(r)
 	}
-	f.missing = f.missing.Subtract(remains.NewSpans(f.followed...))
+	f.missing = f.missing.subtract(newSpans(f.followed...))
 }
 
 // addRecord puts a record after the other copies of its write.
-func (l *ledger) addRecord(r *remains.Record) {
-	upTo, _ := splitAfter(l.byKey[r.Key], r.Revision)
-	l.byKey[r.Key] = slices.Insert(l.byKey[r.Key], len(upTo), r)
+func (l *ledger) addRecord(r *record) {
+	upTo, _ := splitAfter(l.byKey[r.key], r.revision)
+	l.byKey[r.key] = slices.Insert(l.byKey[r.key], len(upTo), r)
 }
 
 // guess notes that the next write may not have happened.
@@ -224,24 +223,24 @@ func (f *follower) guess() {
 }
 
 // commit gives the writes of an entry the next revision, unless a database has other writes there.
-func (f *follower) commit(writes []*remains.Record, deletes bool) {
+func (f *follower) commit(writes []*record, deletes bool) {
 	revision := f.revision + 1
 	upTo, _ := splitAfter(f.records, revision)
 	_, stored := splitLast(upTo)
 	for _, known := range stored {
-		if known.Revision != revision || known.Deleted && deletes {
+		if known.revision != revision || known.deleted && deletes {
 			continue
 		}
-		i := slices.IndexFunc(writes, func(r *remains.Record) bool { return r.Key == known.Key && r.Deleted == known.Deleted })
+		i := slices.IndexFunc(writes, func(r *record) bool { return r.key == known.key && r.deleted == known.deleted })
 		if i < 0 {
 			f.failed = true
 			return
 		}
-		writes[i].Create, writes[i].Version = known.Create, known.Version
+		writes[i].create, writes[i].version = known.create, known.version
 	}
 	for i, r := range writes {
-		r.Revision, r.Sub, r.LiveUntil, r.Logged, r.Guessed = revision, int64(i), revision, true, f.guessed
-		f.writes[r.Key] = r
+		r.revision, r.sub, r.liveUntil, r.logged, r.guessed = revision, int64(i), revision, true, f.guessed
+		f.writes[r.key] = r
 	}
 	if f.revision = revision; !f.guessed {
 		f.certain = revision
@@ -253,21 +252,21 @@ type keyState struct {
 	// known means that exists and record are right. Otherwise the key may exist although exists is not set.
 	known, exists bool
 	// record is the last known write; never nil.
-	record *remains.Record
+	record *record
 	// copies are those of that write. A corrupt one may have lost its lease.
-	copies []*remains.Record
+	copies []*record
 }
 
 // knowsAllKeys reports whether a key of which nothing is known does not exist.
 func (f *follower) knowsAllKeys() bool {
-	return f.gap == 0 || f.gap <= f.compacting && f.compacting <= f.revision && f.firstLost > f.gap && !f.dbs[0].Stale
+	return f.gap == 0 || f.gap <= f.compacting && f.compacting <= f.revision && f.firstLost > f.gap && !f.dbs[0].stale
 }
 
 func (f *follower) findState(key string) keyState {
 	upTo, later := splitAfter(f.byKey[key], f.revision)
 	_, copies := splitLast(upTo)
-	for _, r := range []*remains.Record{f.accepted[key], f.writes[key]} {
-		if r != nil && r.Revision <= f.revision && (len(copies) == 0 || r.Revision >= copies[0].Revision) {
+	for _, r := range []*record{f.accepted[key], f.writes[key]} {
+		if r != nil && r.revision <= f.revision && (len(copies) == 0 || r.revision >= copies[0].revision) {
 			_, copies = splitLast(append(slices.Clip(copies), r))
 		}
 	}
@@ -275,18 +274,18 @@ func (f *follower) findState(key string) keyState {
 }
 
 // deriveState takes the copies of a key's last write, the one from the log last, and the key's later records.
-func (f *follower) deriveState(copies, later []*remains.Record) keyState {
-	state := keyState{record: &remains.Record{Deleted: true}, copies: copies}
+func (f *follower) deriveState(copies, later []*record) keyState {
+	state := keyState{record: &record{deleted: true}, copies: copies}
 	if len(copies) > 0 {
 		state.record = copies[len(copies)-1]
 	}
 	switch {
 	case len(copies) > 0 && findLiveUntil(copies) >= f.gap:
-		state.known, state.exists = true, !state.record.Deleted
-	case len(later) > 0 && !later[0].Deleted && later[0].Create <= f.certain:
+		state.known, state.exists = true, !state.record.deleted
+	case len(later) > 0 && !later[0].deleted && later[0].create <= f.certain:
 		state.exists = true
-	case f.knowsAllKeys() && (state.record.Deleted || f.isCompacted(copies)):
-		state = keyState{known: true, record: &remains.Record{Deleted: true}}
+	case f.knowsAllKeys() && (state.record.deleted || f.isCompacted(copies)):
+		state = keyState{known: true, record: &record{deleted: true}}
 	}
 	return state
 }

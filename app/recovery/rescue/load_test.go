@@ -30,7 +30,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/novatui/novatui/etcdops/data/raftlog"
-	"github.com/novatui/novatui/etcdops/data/remains"
 	"github.com/novatui/novatui/test/testkit"
 	"github.com/novatui/novatui/test/testkit/waltest"
 )
@@ -247,7 +246,7 @@ func (l *load) makeValue(key string) []byte {
 		check(l.t, err)
 		value, err := (&runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "v1", Kind: kind}, Raw: raw}).Marshal()
 		check(l.t, err)
-		return append([]byte(remains.ProtobufPrefix), value...)
+		return append([]byte(protobufPrefix), value...)
 	}
 	switch strings.Split(key, "/")[2] {
 	case "pods":

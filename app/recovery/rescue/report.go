@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/novatui/novatui/etcdops/data/remains"
 	"github.com/novatui/novatui/internal/text/untrusted"
 )
 
@@ -59,7 +58,7 @@ type Report struct {
 	// Objects are sorted by status, the worst first, then opaque ones first, and by key.
 	Objects []Object
 	// LostRevisions are writes to unknown keys. LostRanges are older, and had an unknown number of objects.
-	LostRevisions, LostRanges []remains.Span
+	LostRevisions, LostRanges []Span
 	// AuthUncertain means that etcd's users and roles may be older, or are missing.
 	AuthUncertain bool
 	// ReachesLogEnd means that Revision is that of the log's last entry.

@@ -8,7 +8,6 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
 	"github.com/novatui/novatui/etcdops/data/raftlog"
-	"github.com/novatui/novatui/etcdops/data/remains"
 )
 
 // outcome is the result of a comparison.
@@ -29,7 +28,7 @@ type outdatedField struct {
 // effect is what an entry does.
 type effect struct {
 	entry  uint64
-	writes []*remains.Record
+	writes []*record
 	// certain means that it takes a revision, and possible that it may.
 	certain, possible bool
 	// deletes means that it may also delete keys that are not known.
@@ -58,7 +57,7 @@ func (f *follower) followEntry(e raftlog.Entry) {
 	}
 	if changesAuth(r) {
 		f.authEnabled = f.authEnabled || r.AuthEnable != nil
-		f.authChanged = f.authChanged || e.Index > f.dbs[0].Index
+		f.authChanged = f.authChanged || e.Index > f.dbs[0].index
 	}
 	mayRefuse := len(f.alarms) > 0 || f.authEnabled && r.GetHeader().GetUsername() != "root"
 	if !f.failed {
@@ -95,12 +94,12 @@ func (f *follower) addPut(e *effect, put *pb.PutRequest) {
 		f.failed = true
 		return
 	}
-	r := &remains.Record{Key: string(put.Key), Lease: put.Lease, Entry: e.entry, Hash: hashPut(put.Key, put.Value, put.Lease)}
-	switch before := f.findState(r.Key); {
+	r := &record{key: string(put.Key), lease: put.Lease, entry: e.entry, hash: hashPut(put.Key, put.Value, put.Lease)}
+	switch before := f.findState(r.key); {
 	case before.known && !before.exists:
-		r.Create, r.Version = f.revision+1, 1
-	case before.known && before.record.Version > 0:
-		r.Create, r.Version = before.record.Create, before.record.Version+1
+		r.create, r.version = f.revision+1, 1
+	case before.known && before.record.version > 0:
+		r.create, r.version = before.record.create, before.record.version+1
 	}
 	if put.Lease != 0 {
 		e.refused = e.refused || f.leases.isRevoked(put.Lease)
@@ -110,10 +109,10 @@ func (f *follower) addPut(e *effect, put *pb.PutRequest) {
 }
 
 func (f *follower) addTombstone(e *effect, key string, state keyState) {
-	if e.deletes = true; state.known && !state.exists && !state.record.Guessed {
+	if e.deletes = true; state.known && !state.exists && !state.record.guessed {
 		return
 	}
-	e.writes = append(e.writes, &remains.Record{Key: key, Deleted: true})
+	e.writes = append(e.writes, &record{key: key, deleted: true})
 	e.certain, e.possible = e.certain || state.exists, true
 	delete(f.outdated, outdatedField{key, pb.Compare_VERSION})
 }
@@ -139,11 +138,11 @@ func (f *follower) addRevocation(e *effect, lease int64) {
 	}
 	for _, key := range slices.Sorted(maps.Keys(f.leases.keys[lease])) {
 		state := f.findState(key)
-		if slices.ContainsFunc(state.copies, func(r *remains.Record) bool { return r.Lease == lease }) {
+		if slices.ContainsFunc(state.copies, func(r *record) bool { return r.lease == lease }) {
 			state.exists = state.exists && state.known
 			f.addTombstone(e, key, state)
 		}
-		e.possible = e.possible || !state.known || state.record.Cut || state.record.Guessed
+		e.possible = e.possible || !state.known || state.record.cut || state.record.guessed
 	}
 	e.deletes, e.possible = true, e.possible || !f.leases.tracked[lease] && !f.knowsAllKeys()
 }
@@ -210,7 +209,7 @@ func (f *follower) evaluate(c *pb.Compare) outcome {
 	case known && matches(c.Result, cmp.Compare(value, operand)):
 		return holds
 	case known:
-		f.failed = f.failed || !outdated && (state.record.Guessed || f.guessed && isOptimisticLock(c))
+		f.failed = f.failed || !outdated && (state.record.guessed || f.guessed && isOptimisticLock(c))
 		return fails
 	case outdated, state.exists && operand == 0 && c.Target != pb.Compare_LEASE && !matches(c.Result, 1):
 		return fails
@@ -223,13 +222,13 @@ func (s keyState) readField(target pb.Compare_CompareTarget) (value int64, known
 	case !s.known || !s.exists:
 		return 0, s.known
 	case target == pb.Compare_MOD:
-		return s.record.Revision, true
+		return s.record.revision, true
 	case target == pb.Compare_VERSION:
-		return s.record.Version, s.record.Version > 0
+		return s.record.version, s.record.version > 0
 	case target == pb.Compare_CREATE:
-		return s.record.Create, s.record.Create > 0
+		return s.record.create, s.record.create > 0
 	}
-	return s.record.Lease, s.record.Logged
+	return s.record.lease, s.record.logged
 }
 
 // matches reports whether the result of cmp.Compare satisfies an operator.

@@ -13,11 +13,10 @@ import (
 	"go.etcd.io/etcd/server/v3/storage/schema"
 
 	"github.com/novatui/novatui/assets/msg"
+	"github.com/novatui/novatui/etcdops"
 	"github.com/novatui/novatui/etcdops/data/boltpages"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
-	"github.com/novatui/novatui/etcdops/data/remains"
-	"github.com/novatui/novatui/internal/lists"
 )
 
 // Source is a file of this machine that nothing writes to. Name labels it in messages.
@@ -31,7 +30,7 @@ type Source struct {
 
 // Files are databases that were read.
 type Files struct {
-	members, snapshots []*remains.Database
+	members, snapshots []*database
 	unmap              []func()
 }
 
@@ -41,14 +40,14 @@ func (f *Files) AddMember(s Source) error { return f.add(&f.members, s, false) }
 // AddSnapshot reads an uncompressed snapshot whose checksum is correct.
 func (f *Files) AddSnapshot(s Source) error { return f.add(&f.snapshots, s, true) }
 
-func (f *Files) add(to *[]*remains.Database, s Source, isSnapshot bool) error {
+func (f *Files) add(to *[]*database, s Source, isSnapshot bool) error {
 	data, unmap, err := boltpages.Map(s.Path)
 	if err == nil {
-		db := remains.Read(s.Name, data, isSnapshot)
-		if len(s.Members) > 0 && !lists.Overlap(db.Members, s.Members) { // A free page may have the list from before a restore.
-			db.Members = nil
+		db := readDatabase(s.Name, data, isSnapshot)
+		if len(s.Members) > 0 && !etcdops.ShareMember(db.members, s.Members) { // A free page may have the list from before a restore.
+			db.members = nil
 		}
-		db.Members, db.Fork = append(db.Members, s.Members...), s.Fork
+		db.members, db.fork = append(db.members, s.Members...), s.Fork
 		*to, f.unmap = append(*to, db), append(f.unmap, unmap)
 	}
 	return err
@@ -70,36 +69,26 @@ type Excess struct {
 	Differs  bool
 }
 
-// AddIndex stands in for AddMember where the files are only compared with a replay, and not rescued.
-func (f *Files) AddIndex(name string, x etcddb.Index) {
-	f.members = append(f.members, remains.FromIndex(name, x))
-}
-
-// CompareReplayed returns the members' databases whose readable pages contradict a snapshot that a replay has made.
-func (f *Files) CompareReplayed(s Source) ([]Excess, error) {
-	if err := f.AddSnapshot(s); err != nil {
-		return nil, err
-	}
-	return f.listExcess(f.snapshots[len(f.snapshots)-1]), nil
-}
-
-// CheckReplayed is CompareReplayed with the snapshot's report. If a database contradicts it, Run may still use it.
+// CheckReplayed returns the report for a snapshot that a replay has made, and the members' databases whose readable
+// pages contradict it. If there are any, Run may still use it.
 func (f *Files) CheckReplayed(s Source) (report Report, excess []Excess, err error) {
-	if excess, err = f.CompareReplayed(s); err == nil {
-		report, _ = newLedger(f.snapshots[len(f.snapshots)-1:]).classify(nil)
+	if err := f.AddSnapshot(s); err != nil {
+		return report, nil, err
 	}
-	return report, excess, err
+	replayed := f.snapshots[len(f.snapshots)-1]
+	report, _ = newLedger([]*database{replayed}).classify(nil)
+	return report, f.listExcess(replayed), nil
 }
 
 // listExcess leaves out a database from before a restore that has bumped the revision.
-func (f *Files) listExcess(made *remains.Database) (excess []Excess) {
+func (f *Files) listExcess(made *database) (excess []Excess) {
 	for _, db := range f.members {
-		if db.Last == 0 || made.Last-db.Last >= etcddb.Bumped {
+		if len(db.records) == 0 || made.last-db.last >= etcddb.Bumped {
 			continue
 		}
-		_, differ := made.CompareRevisions(db)
-		if differ = differ || made.HasSuperseded(db); differ || db.Last > made.Last {
-			excess = append(excess, Excess{db.Name, db.Last, differ})
+		_, differ := made.compareRevisions(db)
+		if differ = differ || made.hasSuperseded(db); differ || db.last > made.last {
+			excess = append(excess, Excess{db.name, db.last, differ})
 		}
 	}
 	return excess
@@ -123,17 +112,17 @@ func (f *Files) find(ctx context.Context, log raftlog.Log, progress func(done, t
 	l := newLedger(dbs)
 	stored := l.last
 	follower := &follower{
-		ledger: l, leases: readLeases(l), authEnabled: dbs[0].IsAuthEnabled(),
-		accepted: map[string]*remains.Record{}, outdated: map[outdatedField]int64{}, alarms: map[alarm]bool{},
+		ledger: l, leases: readLeases(l), authEnabled: dbs[0].isAuthEnabled(),
+		accepted: map[string]*record{}, outdated: map[outdatedField]int64{}, alarms: map[alarm]bool{},
 	}
-	if alarms, _ := dbs[0].ReadBucket(schema.Alarm); len(alarms) > 0 {
+	if alarms, _ := dbs[0].readBucket(schema.Alarm); len(alarms) > 0 {
 		follower.alarms[alarm{}] = true
 	}
 	complete, err := follower.followLog(ctx, log, progress)
 	if err != nil {
 		return Report{}, content{}, err
 	}
-	found := content{revision: l.last, lastDeleted: l.findLastDeleted(), leases: follower.leases, storageVersion: dbs[0].StorageVersion}
+	found := content{revision: l.last, lastDeleted: l.findLastDeleted(), leases: follower.leases, storageVersion: dbs[0].storageVersion}
 	report, records := l.classify(follower.leases.listRevoked(follower.reached))
 	if found.records = records; len(records) == 0 {
 		return report, found, msg.Error{Msg: msg.M("rescue.nothing")}
@@ -144,25 +133,25 @@ func (f *Files) find(ctx context.Context, log raftlog.Log, progress func(done, t
 	found.buckets = slices.Concat(auth, members, version)
 	report.StoredRevision, report.ReachesLogEnd, report.Unused = stored, complete, unused
 	report.Excess = slices.DeleteFunc(f.listExcess(dbs[0]), func(e Excess) bool { return !slices.Contains(unused, e.Name) })
-	report.AuthUncertain = from == nil || from.IsSnapshot || from.Index < dbs[0].Index || follower.authChanged
+	report.AuthUncertain = from == nil || from.isSnapshot || from.index < dbs[0].index || follower.authChanged
 	return report, found, nil
 }
 
 // classify returns the report, and the record that the new snapshot gets for each key.
-func (l *ledger) classify(revoked map[int64]bool) (report Report, records []*remains.Record) {
-	l.missing = l.missing.Subtract(l.superseded)
-	lost, old := l.findLost(), remains.NewSpans(remains.Span{Last: l.compacting})
-	lastMissing := l.missing.FindLast(remains.Endless)
-	if l.dbs[0].Buckets == nil { // Without a root, anything may have been compacted.
-		l.compacted, old = max(l.compacted, lastMissing), remains.NewSpans(remains.Span{Last: lastMissing})
+func (l *ledger) classify(revoked map[int64]bool) (report Report, records []*record) {
+	l.missing = l.missing.subtract(l.superseded)
+	lost, old := l.findLost(), newSpans(Span{0, l.compacting})
+	lastMissing := l.missing.findLast(endless)
+	if l.dbs[0].buckets == nil { // Without a root, anything may have been compacted.
+		l.compacted, old = max(l.compacted, lastMissing), newSpans(Span{0, lastMissing})
 	}
 	if l.endLost {
-		lastMissing = remains.Endless
+		lastMissing = endless
 	}
-	report = Report{Revision: l.last, LostRanges: lost.Intersect(old), LostRevisions: lost.Subtract(old)}
+	report = Report{Revision: l.last, LostRanges: lost.intersect(old), LostRevisions: lost.subtract(old)}
 	for _, writes := range l.byKey {
 		o, r, found := l.classifyKey(writes, lastMissing)
-		if !found || r != nil && o.Status == MayBeDeleted && revoked[r.Lease] {
+		if !found || r != nil && o.Status == MayBeDeleted && revoked[r.lease] {
 			continue
 		}
 		if report.Objects = append(report.Objects, o); r != nil {
@@ -174,14 +163,14 @@ func (l *ledger) classify(revoked map[int64]bool) (report Report, records []*rem
 }
 
 // classifyKey returns what has become of a key, and its best record. found is false for a key that was deleted.
-func (l *ledger) classifyKey(writes []*remains.Record, lastMissing int64) (o Object, best *remains.Record, found bool) {
+func (l *ledger) classifyKey(writes []*record, lastMissing int64) (o Object, best *record, found bool) {
 	earlier, copies := splitLast(writes)
 	last, liveUntil := copies[0], findLiveUntil(copies)
-	o = Object{Key: last.Key, Revision: last.Revision}
+	o = Object{Key: last.key, Revision: last.revision}
 	switch {
-	case last.Deleted && last.Guessed:
+	case last.deleted && last.guessed:
 		o.Status, copies = MayBeDeleted, nil
-	case last.Deleted, liveUntil < l.missing.FindLast(remains.Endless) && l.isCompacted(copies):
+	case last.deleted, liveUntil < l.missing.findLast(endless) && l.isCompacted(copies):
 		return o, nil, false
 	case liveUntil >= lastMissing:
 	case liveUntil >= l.compacted:
@@ -191,7 +180,7 @@ func (l *ledger) classifyKey(writes []*remains.Record, lastMissing int64) (o Obj
 	}
 	best, verified := chooseCopy(copies)
 	for best == nil && len(earlier) > 0 {
-		if earlier, copies = splitLast(earlier); copies[0].Deleted {
+		if earlier, copies = splitLast(earlier); copies[0].deleted {
 			break
 		}
 		best, verified = chooseCopy(copies)
@@ -199,10 +188,10 @@ func (l *ledger) classifyKey(writes []*remains.Record, lastMissing int64) (o Obj
 	}
 	if best == nil {
 		o.Status = Lost
-		return o, nil, !last.Deleted
+		return o, nil, !last.deleted
 	}
-	if o.Revision, o.Unverified = best.Revision, !verified; !verified {
-		o.Status, o.Opaque = max(o.Status, Unverified), best.DB != nil && !remains.IsWellFormed(best.Value)
+	if o.Revision, o.Unverified = best.revision, !verified; !verified {
+		o.Status, o.Opaque = max(o.Status, Unverified), best.db != nil && !isWellFormed(best.value)
 	}
 	return o, best, true
 }

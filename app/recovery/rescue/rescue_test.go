@@ -22,7 +22,6 @@ import (
 	"github.com/novatui/novatui/etcdops/data/boltpages"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
-	"github.com/novatui/novatui/etcdops/data/remains"
 	"github.com/novatui/novatui/test/testkit/labtest"
 )
 
@@ -57,7 +56,7 @@ func loseWrites(torn bool) fault {
 			from, to := id*pageBytes, (id+1)*pageBytes
 			if left > 0 && !bytes.Equal(data[from:to], before[from:to]) && random.IntN(2) == 0 {
 				if left--; torn {
-					from += remains.SectorBytes * (1 + random.IntN(pageBytes/remains.SectorBytes-1))
+					from += sectorBytes * (1 + random.IntN(pageBytes/sectorBytes-1))
 				}
 				copy(data[from:to], before[from:to])
 			}
@@ -72,7 +71,7 @@ var faults = map[string]fault{
 	"zeros":   zeroPages,
 	"garbage": eachPage(func(_ cluster, random *rand.Rand, page []byte, _ int) { garble(random, page) }),
 	"one sector": eachPage(func(_ cluster, random *rand.Rand, page []byte, _ int) {
-		sector := page[random.IntN(pageBytes/remains.SectorBytes)*remains.SectorBytes:][:remains.SectorBytes]
+		sector := page[random.IntN(pageBytes/sectorBytes)*sectorBytes:][:sectorBytes]
 		if clear(sector); random.IntN(2) == 0 {
 			garble(random, sector)
 		}
@@ -119,12 +118,12 @@ func (s tally) String() string {
 		s.runs, percent(s.back, s.objects), s.worst, percent(s.exact, s.objects), percent(s.revived, s.objects))
 }
 
-func isRecordOf(r *remains.Record, kv *mvccpb.KeyValue) bool {
-	hash := r.Hash
-	if r.DB != nil {
-		hash = hashPut([]byte(r.Key), r.Value, r.Lease)
+func (r *record) is(kv *mvccpb.KeyValue) bool {
+	hash := r.hash
+	if r.db != nil {
+		hash = hashPut([]byte(r.key), r.value, r.lease)
 	}
-	return kv != nil && r.Revision == kv.ModRevision && hash == hashPut(kv.Key, kv.Value, kv.Lease)
+	return kv != nil && r.revision == kv.ModRevision && hash == hashPut(kv.Key, kv.Value, kv.Lease)
 }
 
 // rescue fails the test if the report calls anything exact that is not, or keeps quiet about a lost object.
@@ -138,17 +137,17 @@ func (s *tally) rescue(t *testing.T, what string, c cluster, files *Files, log r
 	} else if truth == nil {
 		truth = c.states[c.stored]
 	}
-	records := map[string]*remains.Record{}
+	records := map[string]*record{}
 	for _, r := range found.records {
-		if records[r.Key] = r; isRecordOf(r, truth[r.Key]) {
+		if records[r.key] = r; r.is(truth[r.key]) {
 			back++
-		} else if truth[r.Key] == nil {
+		} else if truth[r.key] == nil {
 			s.revived++
 		}
 	}
 	named := map[string]bool{}
 	for _, o := range report.Objects {
-		if named[o.Key] = true; o.Status == Exact && !isRecordOf(records[o.Key], truth[o.Key]) {
+		if named[o.Key] = true; o.Status == Exact && !records[o.Key].is(truth[o.Key]) {
 			t.Errorf("%s: %s is wrongly exact at revision %d; in truth it has %d", what, o.Key, o.Revision, truth[o.Key].GetModRevision())
 		}
 	}
@@ -170,7 +169,7 @@ func (s *tally) rescue(t *testing.T, what string, c cluster, files *Files, log r
 func readMembers(files ...[]byte) *Files {
 	f := new(Files)
 	for i, data := range files {
-		f.members = append(f.members, remains.Read(fmt.Sprint("member-", i), data, false))
+		f.members = append(f.members, readDatabase(fmt.Sprint("member-", i), data, false))
 	}
 	return f
 }
@@ -197,7 +196,7 @@ func runCampaign(t *testing.T, clusters []cluster, seeds uint64, percent int) ma
 				case 1:
 					count("with another member").rescue(t, what+", two", c, readMembers(data, zeroPages(c, random, percent)), raftlog.Log{})
 				case 2:
-					files.snapshots = []*remains.Database{remains.Read("snapshot", c.snapshot, true)}
+					files.snapshots = []*database{readDatabase("snapshot", c.snapshot, true)}
 					count("with an older snapshot").rescue(t, what+", snapshot", c, files, raftlog.Log{})
 				}
 			}
@@ -254,9 +253,9 @@ func TestRescue(t *testing.T) {
 		source, path := Source{Name: "member", Path: filepath.Join(dir, "db")}, filepath.Join(dir, "rescued.db")
 		// bbolt's layout differs from run to run, so the fault is chosen by content: all copies of some late writes.
 		data := slices.Clone(noMeta)
-		for _, r := range remains.Read("", c.file, false).Records {
-			if c.stored-20 < r.Revision && r.Revision < c.stored-10 {
-				clear(data[r.Offset:r.End])
+		for _, r := range readDatabase("", c.file, false).records {
+			if c.stored-20 < r.revision && r.revision < c.stored-10 {
+				clear(data[r.offset:r.end])
 			}
 		}
 		if report := new(tally).rescue(t, "no WAL", c, readMembers(data), raftlog.Log{}); report.CountLostRevisions() == 0 {
@@ -295,7 +294,7 @@ func TestRescue(t *testing.T) {
 
 	t.Run("a lease that is revoked after the gap takes no key along", func(t *testing.T) {
 		files := readMembers(noMeta)
-		files.members[0].MarkStale() // Every old key may then be a leftover.
+		files.members[0].markStale() // Every old key may then be a leftover.
 		report := new(tally).rescue(t, "stale", c, files, c.writeLog(t, 300, len(c.entries)-2))
 		if !slices.ContainsFunc(report.Objects, func(o Object) bool {
 			return o.Status == MayBeDeleted && c.states[report.Revision][o.Key].GetLease() != 0 && c.states[c.last][o.Key] == nil
@@ -306,7 +305,7 @@ func TestRescue(t *testing.T) {
 
 	t.Run("another history is not used", func(t *testing.T) {
 		other, files := makeCluster(t, 2, 240), readMembers(noMeta)
-		files.snapshots = []*remains.Database{remains.Read("foreign", other.file, true)}
+		files.snapshots = []*database{readDatabase("foreign", other.file, true)}
 		report := new(tally).rescue(t, "foreign", c, files, other.writeLog(t, 1))
 		if !slices.Equal(report.Unused, []string{"foreign"}) || report.ReachesLogEnd || report.Revision != c.stored {
 			t.Errorf("unused are %q, and the revision is %d", report.Unused, report.Revision)
@@ -339,16 +338,16 @@ func TestRescue(t *testing.T) {
 // TestVersionsExplainAHole: a hole in which only one lease was renewed casts no doubt on an older object.
 func TestVersionsExplainAHole(t *testing.T) {
 	for version, want := range map[int64]Status{5: Exact, 4: MayBeOlder} {
-		db := &remains.Database{Last: 7, TreeLast: 7, Holes: remains.Spans{{First: 4, Last: 6}}, IsSnapshot: true, Root: remains.Root{Buckets: map[string]boltpages.Element{}}}
-		for _, r := range []remains.Record{
-			{Key: "/registry/configmaps/a/b", Revision: 2, Create: 2, Version: 1},
-			{Key: "/registry/leases/a/b", Revision: 3, Create: 3, Version: 1},
-			{Key: "/registry/leases/a/b", Revision: 7, Create: 3, Version: version},
+		db := &database{last: 7, treeLast: 7, holes: spans{{4, 6}}, isSnapshot: true, root: root{buckets: map[string]boltpages.Element{}}}
+		for _, r := range []record{
+			{key: "/registry/configmaps/a/b", revision: 2, create: 2, version: 1},
+			{key: "/registry/leases/a/b", revision: 3, create: 3, version: 1},
+			{key: "/registry/leases/a/b", revision: 7, create: 3, version: version},
 		} {
-			r.DB, r.InTree, r.LiveUntil = db, true, r.Revision
-			db.Records = append(db.Records, &r)
+			r.db, r.inTree, r.liveUntil = db, true, r.revision
+			db.records = append(db.records, &r)
 		}
-		report, _ := newLedger([]*remains.Database{db}).classify(nil)
+		report, _ := newLedger([]*database{db}).classify(nil)
 		if o := report.Objects[0]; o.Status != want || (report.CountLostRevisions() == 0) != (want == Exact) {
 			t.Errorf("with version %d: %+v", version, report)
 		}
@@ -357,7 +356,7 @@ func TestVersionsExplainAHole(t *testing.T) {
 
 func TestReportQuotesKeys(t *testing.T) {
 	var out strings.Builder
-	report := Report{LostRanges: []remains.Span{{First: 3, Last: 9}}, Objects: []Object{{"/a\n\x1b[2J", MayBeOlder, 12, true, true}, {"/b", Exact, 14, false, false}}}
+	report := Report{LostRanges: []Span{{3, 9}}, Objects: []Object{{"/a\n\x1b[2J", MayBeOlder, 12, true, true}, {"/b", Exact, 14, false, false}}}
 	check(t, report.Write(&out))
 	if want := "STATUS\tREVISION\tKEY\nlost-range\t3-9\t?\nmay-be-older,unverified,opaque\t12\t\"/a\\n\\x1b[2J\"\nexact\t14\t/b\n"; out.String() != want {
 		t.Errorf("got %q", out.String())

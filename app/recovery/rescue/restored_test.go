@@ -18,7 +18,6 @@ import (
 
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
-	"github.com/novatui/novatui/etcdops/data/remains"
 )
 
 // restoreCluster restores a snapshot with etcdutl, and writes one object afterwards.
@@ -43,11 +42,11 @@ func restoreCluster(t *testing.T, data []byte) cluster {
 }
 
 // eraseRecords returns a copy of a file with zeros in the place of some records.
-func eraseRecords(file []byte, erase func(*remains.Record) bool) []byte {
+func eraseRecords(file []byte, erase func(*record) bool) []byte {
 	data := slices.Clone(file)
-	for _, r := range remains.Read("", file, false).Records {
-		if r.Key != "" && erase(r) {
-			clear(data[r.Offset:r.End])
+	for _, r := range readDatabase("", file, false).records {
+		if r.key != "" && erase(r) {
+			clear(data[r.offset:r.end])
 		}
 	}
 	return data
@@ -59,12 +58,12 @@ func TestSnapshotThatARestoreDiscarded(t *testing.T) {
 	for seed := range uint64(6) {
 		before := makeCluster(t, seed, 240)
 		c := restoreCluster(t, before.snapshot)
-		restored := remains.Read("", before.snapshot, true).Last
-		contradicts := func(r *remains.Record) bool {
-			return r.Revision < c.stored && before.states[before.stored][r.Key].GetModRevision() != r.Revision
+		restored := readDatabase("", before.snapshot, true).last
+		contradicts := func(r *record) bool {
+			return r.revision < c.stored && before.states[before.stored][r.key].GetModRevision() != r.revision
 		}
 		rescue := func(what string, files *Files, whole bool) {
-			files.snapshots = slices.Insert(files.snapshots, 0, remains.Read("restored", before.snapshot, true), remains.Read("discarded", before.file, true))
+			files.snapshots = slices.Insert(files.snapshots, 0, readDatabase("restored", before.snapshot, true), readDatabase("discarded", before.file, true))
 			what = fmt.Sprintf("seed %d, %s", seed, what)
 			report := new(tally).rescue(t, what, c, files, raftlog.Log{})
 			for key := range c.states[c.stored] {
@@ -76,21 +75,19 @@ func TestSnapshotThatARestoreDiscarded(t *testing.T) {
 		corrupt := cluster{file: eraseRecords(c.file, contradicts)}
 		for percent := 0; percent < 20; percent += 5 {
 			files := readMembers(zeroPages(corrupt, rand.New(rand.NewPCG(seed, 3)), percent))
-			if percent > 0 && files.members[0].Last < etcddb.Bumped {
+			if percent > 0 && files.members[0].last < etcddb.Bumped {
 				continue // Nothing is left that tells of the restore.
 			}
 			rescue(fmt.Sprintf("%d%% zeros", percent), files, percent == 0)
 		}
 
 		// The member that goes furthest has a hole where the discarded writes were, and another file has none.
-		holed := eraseRecords(c.file, func(r *remains.Record) bool {
-			return contradicts(r) || r.Revision > restored-10 && r.Revision < c.stored
-		})
-		two := readMembers(holed, eraseRecords(c.file, func(r *remains.Record) bool { return r.Revision == c.stored }))
-		two.members[1].Last--
+		holed := eraseRecords(c.file, func(r *record) bool { return contradicts(r) || r.revision > restored-10 && r.revision < c.stored })
+		two := readMembers(holed, eraseRecords(c.file, func(r *record) bool { return r.revision == c.stored }))
+		two.members[1].last--
 		rescue("two members", two, true)
 		one := readMembers(holed)
-		one.snapshots = []*remains.Database{remains.Read("since", c.file, true)}
+		one.snapshots = []*database{readDatabase("since", c.file, true)}
 		rescue("a later snapshot", one, true)
 	}
 }
@@ -101,15 +98,15 @@ func TestSnapshotOfARestoreThatWasRolledBack(t *testing.T) {
 		c := makeCluster(t, seed, 240)
 		abandoned := restoreCluster(t, c.snapshot)
 		// Only a write that a compaction has kept contradicts the snapshot.
-		atRestore := remains.Read("", c.snapshot, true)
-		contradicts := func(r *remains.Record) bool {
-			return r.Revision <= atRestore.Last && abandoned.states[abandoned.stored][r.Key].GetModRevision() != r.Revision
+		atRestore := readDatabase("", c.snapshot, true)
+		contradicts := func(r *record) bool {
+			return r.revision <= atRestore.last && abandoned.states[abandoned.stored][r.key].GetModRevision() != r.revision
 		}
 		corrupt := cluster{file: eraseRecords(c.file, contradicts)}
 		for percent := 0; percent < 20; percent += 5 {
 			what := fmt.Sprintf("seed %d, %d%% zeros", seed, percent)
 			files := readMembers(zeroPages(corrupt, rand.New(rand.NewPCG(seed, 3)), percent))
-			files.snapshots = []*remains.Database{remains.Read("abandoned", abandoned.file, true)}
+			files.snapshots = []*database{readDatabase("abandoned", abandoned.file, true)}
 			if report := new(tally).rescue(t, what, c, files, raftlog.Log{}); !slices.Equal(report.Unused, []string{"abandoned"}) {
 				t.Errorf("%s: the report names %q as unused", what, report.Unused)
 			}
@@ -122,27 +119,27 @@ func TestSnapshotOfARestoreThatWasRolledBack(t *testing.T) {
 func TestDiscardedWritesStayDiscarded(t *testing.T) {
 	for seed := range uint64(6) {
 		before := makeCluster(t, seed, 240)
-		source := remains.Read("", before.snapshot, true)
+		source := readDatabase("", before.snapshot, true)
 		bumped := restoreCluster(t, before.snapshot)
 		for name, c := range map[string]struct {
 			file []byte
 			fork int64
-		}{"with a bump and a record": {bumped.file, source.Last}, "with no write since, and no record": {before.snapshot, 0}} {
-			contradicts := func(r *remains.Record) bool {
-				return r.Revision <= source.Last && before.states[before.stored][r.Key].GetModRevision() != r.Revision
+		}{"with a bump and a record": {bumped.file, source.last}, "with no write since, and no record": {before.snapshot, 0}} {
+			contradicts := func(r *record) bool {
+				return r.revision <= source.last && before.states[before.stored][r.key].GetModRevision() != r.revision
 			}
-			files, later := readMembers(eraseRecords(c.file, contradicts)), remains.Read("later", before.file, true)
-			files.members[0].Members, later.Members, later.Fork = []string{"new"}, []string{"old"}, c.fork
-			files.snapshots = []*remains.Database{later}
+			files, later := readMembers(eraseRecords(c.file, contradicts)), readDatabase("later", before.file, true)
+			files.members[0].members, later.members, later.fork = []string{"new"}, []string{"old"}, c.fork
+			files.snapshots = []*database{later}
 			report, found, err := files.find(t.Context(), raftlog.Log{}, nil)
 			check(t, err)
 			for _, r := range found.records {
-				if source.Last < r.Revision && r.Revision < etcddb.Bumped {
-					t.Errorf("seed %d, %s: %s is back with its discarded revision %d", seed, name, r.Key, r.Revision)
+				if source.last < r.revision && r.revision < etcddb.Bumped {
+					t.Errorf("seed %d, %s: %s is back with its discarded revision %d", seed, name, r.key, r.revision)
 				}
 			}
-			if report.Revision != files.members[0].Last {
-				t.Errorf("seed %d, %s: the rescue ends at revision %d, and the member at %d", seed, name, report.Revision, files.members[0].Last)
+			if report.Revision != files.members[0].last {
+				t.Errorf("seed %d, %s: the rescue ends at revision %d, and the member at %d", seed, name, report.Revision, files.members[0].last)
 			}
 		}
 	}
@@ -152,9 +149,9 @@ func TestDiscardedWritesStayDiscarded(t *testing.T) {
 func TestSnapshotOfARolledBackRestoreWithoutABump(t *testing.T) {
 	for seed := range uint64(6) {
 		c := makeCluster(t, seed, 240)
-		files, abandoned := readMembers(c.snapshot), remains.Read("abandoned", c.file, true)
-		files.members[0].Members, abandoned.Members = []string{"old"}, []string{"new"}
-		files.snapshots = []*remains.Database{abandoned}
+		files, abandoned := readMembers(c.snapshot), readDatabase("abandoned", c.file, true)
+		files.members[0].members, abandoned.members = []string{"old"}, []string{"new"}
+		files.snapshots = []*database{abandoned}
 		want, _, err := readMembers(c.snapshot).find(t.Context(), raftlog.Log{}, nil)
 		check(t, err)
 		got, _, err := files.find(t.Context(), raftlog.Log{}, nil)

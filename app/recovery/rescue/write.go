@@ -17,7 +17,6 @@ import (
 
 	"github.com/novatui/novatui/app/recovery/replay"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
-	"github.com/novatui/novatui/etcdops/data/remains"
 )
 
 const (
@@ -29,7 +28,7 @@ const (
 
 // content is what a rescue has found for the new snapshot.
 type content struct {
-	records  []*remains.Record
+	records  []*record
 	revision int64
 	// lastDeleted is a key that this revision has deleted, if any.
 	lastDeleted    string
@@ -83,8 +82,8 @@ func (c content) writeBuckets(w *writer) {
 			w.put(b.bucket, e.Key, e.Value)
 		}
 	}
-	w.put(schema.Meta, schema.ScheduledCompactKeyName, remains.FormatRevision(c.revision, 0))
-	w.put(schema.Meta, schema.FinishedCompactKeyName, remains.FormatRevision(c.revision, 0))
+	w.put(schema.Meta, schema.ScheduledCompactKeyName, formatRevision(c.revision, 0))
+	w.put(schema.Meta, schema.FinishedCompactKeyName, formatRevision(c.revision, 0))
 	if c.storageVersion != nil {
 		w.put(schema.Meta, schema.MetaStorageVersionName, c.storageVersion)
 	}
@@ -95,8 +94,8 @@ func (c content) writeBuckets(w *writer) {
 		}
 	}
 	for _, r := range c.records {
-		if r.Lease != 0 { // Without its lease, a key would never expire.
-			ttls[r.Lease] = cmp.Or(c.leases.ttls[r.Lease], lostLeaseTTL)
+		if r.lease != 0 { // Without its lease, a key would never expire.
+			ttls[r.lease] = cmp.Or(c.leases.ttls[r.lease], lostLeaseTTL)
 		}
 	}
 	for id, ttl := range ttls {
@@ -105,16 +104,16 @@ func (c content) writeBuckets(w *writer) {
 }
 
 func (c content) writeRecords(ctx context.Context, w *writer, log raftlog.Log) {
-	slices.SortFunc(c.records, remains.CompareRecords)
-	byEntry := map[uint64][]*remains.Record{}
+	slices.SortFunc(c.records, compareRecords)
+	byEntry := map[uint64][]*record{}
 	for i, r := range c.records {
-		if i > 0 && c.records[i-1].Revision == r.Revision { // The log does not know the deletions of lost keys.
-			r.Sub = max(r.Sub, c.records[i-1].Sub+1)
+		if i > 0 && c.records[i-1].revision == r.revision { // The log does not know the deletions of lost keys.
+			r.sub = max(r.sub, c.records[i-1].sub+1)
 		}
-		if w.err = cmp.Or(w.err, ctx.Err()); r.DB != nil {
-			w.putRecord(r, r.Value)
+		if w.err = cmp.Or(w.err, ctx.Err()); r.db != nil {
+			w.putRecord(r, r.value)
 		} else {
-			byEntry[r.Entry] = append(byEntry[r.Entry], r)
+			byEntry[r.entry] = append(byEntry[r.entry], r)
 		}
 	}
 	if len(byEntry) == 0 {
@@ -126,7 +125,7 @@ func (c content) writeRecords(ctx context.Context, w *writer, log raftlog.Log) {
 		}
 		for _, r := range byEntry[e.Index] {
 			for _, put := range raftlog.ListPuts(e.Request) {
-				if hashPut(put.Key, put.Value, put.Lease) == r.Hash {
+				if hashPut(put.Key, put.Value, put.Lease) == r.hash {
 					w.putRecord(r, put.Value)
 				}
 			}
@@ -136,8 +135,8 @@ func (c content) writeRecords(ctx context.Context, w *writer, log raftlog.Log) {
 
 // markRevision makes sure that the last revision has a record, because a restore bumps that of the last record.
 func (c content) markRevision(w *writer) {
-	switch key := remains.FormatRevision(c.revision, 0); {
-	case c.records[len(c.records)-1].Revision == c.revision:
+	switch key := formatRevision(c.revision, 0); {
+	case c.records[len(c.records)-1].revision == c.revision:
 	case c.lastDeleted != "":
 		w.putMessage(schema.Key, append(key, 't'), &mvccpb.KeyValue{Key: []byte(c.lastDeleted)})
 	default:
@@ -145,10 +144,10 @@ func (c content) markRevision(w *writer) {
 	}
 }
 
-func (w *writer) putRecord(r *remains.Record, value []byte) {
-	w.putMessage(schema.Key, remains.FormatRevision(r.Revision, r.Sub), &mvccpb.KeyValue{
-		Key: []byte(r.Key), Value: value, Lease: r.Lease,
-		ModRevision: r.Revision, CreateRevision: cmp.Or(r.Create, r.Revision), Version: max(1, r.Version),
+func (w *writer) putRecord(r *record, value []byte) {
+	w.putMessage(schema.Key, formatRevision(r.revision, r.sub), &mvccpb.KeyValue{
+		Key: []byte(r.key), Value: value, Lease: r.lease,
+		ModRevision: r.revision, CreateRevision: cmp.Or(r.create, r.revision), Version: max(1, r.version),
 	})
 }
 

@@ -2,6 +2,7 @@ package rollforward
 
 import (
 	"context"
+	"errors"
 	"path"
 	"path/filepath"
 
@@ -18,7 +19,11 @@ func (s scratch) copyDatabase(ctx context.Context, f etcdops.Facts, db nodeops.S
 	if err := s.fetchFile(ctx, f, db.Node, db.Path, file, db.SizeBytes+growthBytes); err != nil {
 		return etcddb.Copy{}, err
 	}
-	return readIntact(file)
+	base := etcddb.Read(file)
+	if base.Condition != etcddb.Whole {
+		return base, errors.New(base.Error)
+	}
+	return base, nil
 }
 
 // readWALBeside returns the WAL of a data directory that was renamed or copied, if the base is its database. The member

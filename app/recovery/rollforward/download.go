@@ -55,12 +55,9 @@ func newScratch(conns collect.Conns, parent string) (scratch, error) {
 	return scratch{conns: conns, dir: dir.Path, remove: dir.Remove}, nil
 }
 
-// fetchSnapshot returns a snapshot that was inspected as a plain file on this machine, which may be the snapshot itself.
+// fetchSnapshot returns an uncompressed copy of a snapshot that was inspected.
 func (s scratch) fetchSnapshot(ctx context.Context, f etcdops.Facts, snapshot nodeops.Snapshot) (etcddb.Copy, error) {
 	file := snapshot.File()
-	if snapshot.Node == etcdops.LocalNode && snapshot.SHA256 == snapshot.ContentSHA256 && etcddb.IsUnchanged(file, snapshot.SizeBytes, snapshot.Modified) {
-		return readIntact(file)
-	}
 	if snapshot.Node != etcdops.LocalNode {
 		file = filepath.Join(s.dir, "downloaded")
 		if err := s.fetchFile(ctx, f, snapshot.Node, snapshot.File(), file, snapshot.SizeBytes); err != nil {
@@ -71,11 +68,7 @@ func (s scratch) fetchSnapshot(ctx context.Context, f etcdops.Facts, snapshot no
 	if _, err := plain.UnpackFile(ctx, file); err != nil {
 		return etcddb.Copy{}, err
 	}
-	return readIntact(plain.Dest)
-}
-
-func readIntact(path string) (etcddb.Copy, error) {
-	base := etcddb.Read(path)
+	base := etcddb.Read(plain.Dest)
 	if base.Condition != etcddb.Whole {
 		return base, errors.New(base.Error)
 	}

@@ -97,7 +97,7 @@ func (n *newest) checkDatabases(ctx context.Context, from source, f etcdops.Fact
 	defer files.Close()
 	dbs := from.readUncompared(ctx, n)
 	if notes = addDatabases(&files, dbs, n.History); len(dbs) > 0 {
-		if n.excess, err = files.CompareReplayed(rescue.Source{Path: n.path}); err != nil {
+		if _, n.excess, err = files.CheckReplayed(rescue.Source{Path: n.path}); err != nil {
 			return nil, notes, fmt.Errorf("comparing the replay with the databases: %w", err)
 		}
 	}

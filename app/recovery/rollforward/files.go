@@ -232,7 +232,7 @@ func (f *Files) readUncompared(_ context.Context, made *newest) []database {
 func (f *Files) selectDatabases(wanted func(Input) bool) (dbs []database) {
 	for _, in := range f.Inputs {
 		if in.Kind == InputMember && in.Database.Path != "" && wanted(in) {
-			dbs = append(dbs, database{Source: rescue.Source{Name: in.Name, Path: in.Database.Path}, err: in.copyErr})
+			dbs = append(dbs, database{rescue.Source{Name: in.Name, Path: in.Database.Path}, in.copyErr})
 		}
 	}
 	return dbs

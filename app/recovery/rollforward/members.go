@@ -19,7 +19,7 @@ func RecoverMembers(ctx context.Context, r Request) (made Recovered, remove func
 	if err != nil {
 		return made, func() {}, err
 	}
-	files := nodeSource{work: work, facts: r.Facts}.fetchMembers(ctx)
+	files := nodeSource{work, r.Facts}.fetchMembers(ctx)
 	if err := ctx.Err(); err != nil {
 		return made, work.remove, err
 	}

@@ -19,7 +19,6 @@ import (
 	"github.com/novatui/novatui/etcdops/data/lineage"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
 	"github.com/novatui/novatui/etcdops/nodeops"
-	"github.com/novatui/novatui/internal/lists"
 	"github.com/novatui/novatui/internal/text/nodepath"
 	"github.com/novatui/novatui/remote"
 )
@@ -36,24 +35,14 @@ type database struct {
 	rescue.Source
 	// err is why it was not read to its end. What a bad disk has given before that is kept.
 	err error
-	// index, if set, stands for the file, which has stayed on its node.
-	index *etcddb.Index
 }
 
-// fetchDatabases downloads the members' databases. With mayIndex it does so only where the agent cannot list their writes,
-// as on a failing disk.
-func (n nodeSource) fetchDatabases(ctx context.Context, nodes []nodeops.NodeFacts, mayIndex bool) []database {
+func (s scratch) fetchDatabases(ctx context.Context, f etcdops.Facts, nodes []nodeops.NodeFacts) []database {
 	nodes = slices.DeleteFunc(slices.Clone(nodes), func(n nodeops.NodeFacts) bool { return !n.Reachable || !n.Data.HasDB })
 	dbs := make([]database, len(nodes))
-	for i, err := range remote.Each(nodes, func(i int, node nodeops.NodeFacts) error {
-		if dbs[i].Name = node.Node; mayIndex {
-			if index, err := n.indexRemains(ctx, node); err == nil {
-				dbs[i].index = &index
-				return nil
-			}
-		}
-		dbs[i].Path = filepath.Join(n.work.dir, fmt.Sprintf("member-%d.db", i))
-		return n.work.fetchFile(ctx, n.facts, node.Node, path.Join(node.Data.Actual(), "member/snap/db"), dbs[i].Path, node.Data.DBBytes+growthBytes)
+	for i, err := range remote.Each(nodes, func(i int, n nodeops.NodeFacts) error {
+		dbs[i].Source = rescue.Source{Name: n.Node, Path: filepath.Join(s.dir, fmt.Sprintf("member-%d.db", i))}
+		return s.fetchFile(ctx, f, n.Node, path.Join(n.Data.Actual(), "member/snap/db"), dbs[i].Path, n.Data.DBBytes+growthBytes)
 	}) {
 		dbs[i].err = err
 	}
@@ -65,10 +54,6 @@ func addDatabases(files *rescue.Files, dbs []database, h *lineage.History) (note
 	for _, db := range dbs {
 		if h.ExcludesDatabase(db.Name) {
 			notes = append(notes, msg.M("rescue.unused", "source", db.Name))
-			continue
-		}
-		if db.index != nil {
-			files.AddIndex(db.Name, *db.index)
 			continue
 		}
 		if slices.ContainsFunc(h.WALs, func(w *raftlog.WAL) bool { return w.Name == db.Name }) {
@@ -123,7 +108,7 @@ func listOlderSnapshots(f etcdops.Facts, h *lineage.History) (listed []nodeops.S
 	for _, s := range dropOtherHistories(f.Snapshots()) {
 		mayBeSource := recorded && s.Revision == restore.Source.Revision
 		isRepeated := slices.ContainsFunc(listed, func(other nodeops.Snapshot) bool {
-			isSameData := other.Revision == s.Revision && (len(s.MemberIDs) == 0 || lists.Overlap(other.MemberIDs, s.MemberIDs))
+			isSameData := other.Revision == s.Revision && (len(s.MemberIDs) == 0 || etcdops.ShareMember(other.MemberIDs, s.MemberIDs))
 			// Only a file's checksum identifies the source, so each that has its revision is worth a try.
 			return isSameData && (!mayBeSource || other.Path == s.Path)
 		})

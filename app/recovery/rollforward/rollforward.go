@@ -30,8 +30,6 @@ import (
 type Request struct {
 	Conns collect.Conns
 	Facts etcdops.Facts
-	// IndexRemains, if set, spares the download of a corrupt database that a replay is only compared with.
-	IndexRemains func(context.Context, nodeops.NodeFacts) (etcddb.Index, error)
 	// Dir gets the work files and the result, whose name contains Name.
 	Dir, Name string
 	// Snapshot is zero to start from the cluster's first entry. Then the error may be replay.ErrNeedsSnapshot.

@@ -29,7 +29,7 @@ func (r Request) openSource(work scratch) source {
 	if r.copied != nil {
 		return r.copied
 	}
-	return nodeSource{work, r.Facts, r.IndexRemains}
+	return nodeSource{work, r.Facts}
 }
 
 func (r Request) chooseHistory(wals []*raftlog.WAL) *lineage.History {
@@ -43,8 +43,6 @@ func (r Request) chooseHistory(wals []*raftlog.WAL) *lineage.History {
 type nodeSource struct {
 	work  scratch
 	facts etcdops.Facts
-	// indexRemains may be nil.
-	indexRemains func(context.Context, nodeops.NodeFacts) (etcddb.Index, error)
 }
 
 func (n nodeSource) readBase(ctx context.Context, s nodeops.Snapshot) (etcddb.Copy, error) {
@@ -62,12 +60,12 @@ func (n nodeSource) readWALs(ctx context.Context, after uint64) ([]*raftlog.WAL,
 }
 
 func (n nodeSource) readDatabases(ctx context.Context) []database {
-	return n.fetchDatabases(ctx, n.facts.Nodes, false)
+	return n.work.fetchDatabases(ctx, n.facts, n.facts.Nodes)
 }
 
 func (n nodeSource) readUncompared(ctx context.Context, made *newest) []database {
-	return n.fetchDatabases(ctx, slices.DeleteFunc(slices.Clone(n.facts.Nodes), func(node nodeops.NodeFacts) bool {
+	return n.work.fetchDatabases(ctx, n.facts, slices.DeleteFunc(slices.Clone(n.facts.Nodes), func(node nodeops.NodeFacts) bool {
 		own, _ := n.facts.Copies.Of(node.Node)
 		return own.Condition == etcddb.Whole || node.Endpoint.Answers || made.History.ExcludesDatabase(node.Node)
-	}), n.indexRemains != nil)
+	}))
 }

@@ -101,7 +101,6 @@ diagnosis.rec.keep-quorum: "Keep the side with quorum, and rejoin the member on 
 diagnosis.rec.keep-quorum-and-save: "Keep the side with quorum, and rejoin the member on {{.node}}. The run first saves the objects that were changed there as YAML."
 diagnosis.head.diverged: "The data has diverged. Objects changed only on {{.node}}: {{.mine}}; only on the other members: {{.theirs}}."
 diagnosis.rec.abandoned: "{{.source}} is later, but a restore or a rollback has abandoned its history."
-threat.unhashed: "The members have the same number of keys. Their databases are large, and were not read. To compare their hashes: `novatui diagnose`"
 threat.members-configured: "The member list is from --initial-cluster, because the members' data does not show it. It may be outdated."
 guard.salvage.learner: "{{.node}} has a learner's data, on which etcd cannot run alone. Use `novatui plan restore --rescue`"
 rejoin.stage.save-edits: "Save its changed objects as YAML"

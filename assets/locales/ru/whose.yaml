@@ -97,7 +97,6 @@ diagnosis.rec.keep-quorum: "Оставьте данные кворума и за
 diagnosis.rec.keep-quorum-and-save: "Оставьте данные кворума и замените участника на {{.node}}. Сначала изменённые там объекты сохраняются в YAML."
 diagnosis.head.diverged: "Данные разошлись. Объектов, изменённых только на {{.node}}: {{.mine}}; только у остальных участников: {{.theirs}}."
 diagnosis.rec.abandoned: "{{.source}} новее, но его историю отбросило восстановление или откат."
-threat.unhashed: "Число ключей у участников совпадает. Их базы велики и не читались. Сравнить хеши: `novatui diagnose`"
 threat.members-configured: "Список участников взят из --initial-cluster: по их данным его установить не удалось. Он может быть устаревшим."
 guard.salvage.learner: "на {{.node}} данные learner, на которых etcd не может работать один. Используйте `novatui plan restore --rescue`"
 rejoin.stage.save-edits: "Сохранить его изменённые объекты в YAML"

@@ -14,7 +14,7 @@ import (
 )
 
 // Version changes whenever a request or a response does. The agent refuses requests of another version.
-const Version = 9
+const Version = 8
 
 // Prefix is the first argument of every request. It tells a request from a call of the agent as etcdutl.
 const Prefix = "on-node"

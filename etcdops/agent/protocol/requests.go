@@ -14,7 +14,7 @@ import (
 )
 
 func listRequests() []Request {
-	return []Request{&Ready{}, &Search{}, &Index{}, &Remains{}, &Inspect{}, &Select{}, &Usage{}, &Unpack{}, &Sample{}, &CheckKeys{}, &FindKeys{}, &Decrypt{}, &Members{}, &MirrorPods{}}
+	return []Request{&Ready{}, &Search{}, &Index{}, &Inspect{}, &Select{}, &Usage{}, &Unpack{}, &Sample{}, &CheckKeys{}, &FindKeys{}, &Decrypt{}, &Members{}, &MirrorPods{}}
 }
 
 // jsonResponse gives a request its response, an R in JSON.
@@ -118,11 +118,6 @@ func (*Index) WriteResponse(w io.Writer, index etcddb.Index) error { return inde
 func (*Index) ReadResponse(output []byte) (etcddb.Index, error) {
 	return etcddb.DecodeIndex(bytes.NewReader(output))
 }
-
-// Remains is Index for a member's database that is corrupt.
-type Remains struct{ Index }
-
-func (r *Remains) declare(flags *pflag.FlagSet) (string, []*string) { return "remains", r.bind(flags) }
 
 // Inspect says what a file is, and whether it is intact.
 type Inspect struct {

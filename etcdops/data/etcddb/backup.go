@@ -24,7 +24,6 @@ type backup struct {
 	member  string
 	kind    Kind
 	scratch *lazyScratch
-	memory  *Memory
 
 	sumFile bool          // compute Inspection.SHA256 even where no checksum needs it
 	visit   func(*record) // as for read
@@ -97,15 +96,7 @@ func (b *backup) describeFile() Inspection {
 // inspectAll returns an inspection for each database of etcd in the file, or a single one that says why there is none or
 // why the file as a whole cannot be trusted. The error is for a failure that says nothing about the file.
 func (b *backup) inspectAll(ctx context.Context) ([]Inspection, error) {
-	if x, found := b.memory.recall(b); found && b.visit == nil {
-		b.sawDatabase = true
-		return []Inspection{x}, nil
-	}
-	b.sumFile = b.sumFile || b.memory != nil // Whoever recalls the file may need it.
 	all, err := b.inspectContent(ctx)
-	if err == nil {
-		b.memory.remember(b, all)
-	}
 	if err != nil || len(all) != 1 || b.kind != Snapshot || all[0].Condition != Torn && all[0].Condition != Damaged {
 		return all, err
 	}

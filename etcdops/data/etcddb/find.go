@@ -71,7 +71,6 @@ func (l *look) runWithin(ctx context.Context, run func(context.Context)) Finding
 // look is what one call of Search has found.
 type look struct {
 	scratch *lazyScratch
-	memory  *Memory
 
 	mu     sync.Mutex
 	copies map[string]Copy // by the file, and the member of an archive
@@ -227,7 +226,7 @@ func (l *look) readFile(ctx context.Context, f *found) ([]Copy, error) {
 		return nil, err
 	}
 	defer func() { _ = file.Close() }()
-	b := &backup{file: file, info: f.first, path: f.Path, kind: f.Kind, scratch: l.scratch, memory: l.memory}
+	b := &backup{file: file, info: f.first, path: f.Path, kind: f.Kind, scratch: l.scratch}
 	if f.Kind == Data { // it may have grown since it was found
 		if b.info, err = file.Stat(); err != nil {
 			return nil, fmt.Errorf("opening a database: %w", err)

@@ -31,8 +31,6 @@ type Change struct {
 	Deleted  bool
 	// Encrypted is known only where Digest is.
 	Encrypted bool
-	// Sub is its place within its revision. It is known only in the index of a corrupt database.
-	Sub int32
 	// Created is the revision at which the key came to be, and Version counts its changes since.
 	Created, Version int64
 	// Digest is of what was written; 0 where nobody has looked.
@@ -109,7 +107,7 @@ func digestOf(value []byte) uint32 { return max(crc32.ChecksumIEEE(value), 1) }
 
 // The form in which an index travels: gzip around numbers as varints. A key is told by how much
 // of the one before it has, and the rest.
-const indexMagic = "novatui-index-2\n"
+const indexMagic = "novatui-index-1\n"
 
 const (
 	flagDeleted = 1 << iota
@@ -139,7 +137,7 @@ func (x Index) Encode(w io.Writer) error {
 		if c.Encrypted {
 			flags |= flagEncrypted
 		}
-		for _, n := range []int64{c.Revision - last.Revision, flags, c.Created, c.Version, int64(c.Digest), c.At, int64(c.Sub), int64(same)} {
+		for _, n := range []int64{c.Revision - last.Revision, flags, c.Created, c.Version, int64(c.Digest), c.At, int64(same)} {
 			b = binary.AppendVarint(b, n)
 		}
 		b = appendText(b, c.Key[same:])
@@ -236,7 +234,6 @@ func DecodeIndex(from io.Reader) (Index, error) {
 		step, flags := r.number(), r.number()
 		c := Change{Revision: last.Revision + step, Deleted: flags&flagDeleted != 0, Encrypted: flags&flagEncrypted != 0}
 		c.Created, c.Version, c.Digest, c.At = r.number(), r.number(), uint32(r.number()), r.number() //nolint:gosec // as it was written
-		c.Sub = int32(r.number())                                                                     //nolint:gosec // likewise
 		same := r.number()
 		rest := r.text()
 		if r.err != nil || same < 0 || same > int64(len(last.Key)) || same+int64(len(rest)) > longestKey {

@@ -40,26 +40,22 @@ type Inspection struct {
 // Inspect verifies a backup file in any form. A file that is no intact copy is described by Problem, Condition and Error;
 // the error is for a file that cannot be opened. path may be ARCHIVE#MEMBER. root is that of the machine (Places.Root),
 // below which a compressed file is unpacked for as long as it is read.
-func Inspect(ctx context.Context, root, path string) (Inspection, error) {
-	return inspect(ctx, root, path, nil)
-}
-
-func inspect(ctx context.Context, root, path string, memory *Memory) (x Inspection, err error) {
+func Inspect(ctx context.Context, root, path string) (x Inspection, err error) {
 	for range attempts {
-		if x, err = inspectOnce(ctx, root, path, memory); x.Problem != ProblemChanging {
+		if x, err = inspectOnce(ctx, root, path); x.Problem != ProblemChanging {
 			break
 		}
 	}
 	return x, err
 }
 
-func inspectOnce(ctx context.Context, root, path string, memory *Memory) (Inspection, error) {
+func inspectOnce(ctx context.Context, root, path string) (Inspection, error) {
 	b, err := openBackup(root, path)
 	if err != nil {
 		return Inspection{Copy: Copy{Path: path}}, err
 	}
 	defer b.close()
-	b.sumFile, b.memory = true, memory
+	b.sumFile = true
 	x, err := b.inspectOne(ctx)
 	if err == nil && b.changed() {
 		x.fail(errChanging)
@@ -115,7 +111,7 @@ func (b *backup) inspectOne(ctx context.Context) (Inspection, error) {
 		x = b.describeChoice(all, errSeveral)
 	case b.member != "" && x.Problem == ProblemNone:
 		whole := *b
-		whole.member, whole.visit, whole.revisit, whole.memory = "", nil, nil, nil
+		whole.member, whole.visit, whole.revisit = "", nil, nil
 		if all, err = whole.inspectAll(ctx); err != nil {
 			return x, fmt.Errorf("reading %s: %w", b.path, err)
 		}

@@ -9,23 +9,15 @@ import (
 	"time"
 )
 
-// Local reads the backups on the operator's machine.
-type Local struct {
-	// Root is as for Inspect.
-	Root string
-	// Memory may be nil.
-	Memory *Memory
-}
-
-// Search is the package's Search on the operator's machine, where only the given places are searched: each of trees with its
+// SearchLocal is Search on the operator's machine, where only the given places are searched: each of trees with its
 // subdirectories, and each of files with the files beside it that are named like backups. Such a file may be in a home
-// directory.
-func (m Local) Search(ctx context.Context, trees, files []string) Findings {
+// directory. root is as for Inspect.
+func SearchLocal(ctx context.Context, root string, trees, files []string) Findings {
 	areas := makeAreas(trees)
 	for _, file := range files {
 		areas = append(areas, area{path: filepath.Dir(file), mixed: true, beside: filepath.Base(file)})
 	}
-	l := &look{copies: map[string]Copy{}, scratch: &lazyScratch{root: rootOf(m.Root)}, memory: m.Memory}
+	l := &look{copies: map[string]Copy{}, scratch: &lazyScratch{root: rootOf(root)}}
 	for _, a := range areas {
 		l.unsearched = append(l.unsearched, a.path)
 	}
@@ -38,25 +30,15 @@ func (m Local) Search(ctx context.Context, trees, files []string) Findings {
 	return found
 }
 
-// Inspect also reports who else could have written the file, whose path must be absolute.
-func (m Local) Inspect(ctx context.Context, path string) (Inspection, error) {
-	x, err := inspect(ctx, m.Root, path, m.Memory)
+// InspectLocal is Inspect on the operator's machine. It also reports who else could have written the file, whose path
+// must be absolute.
+func InspectLocal(ctx context.Context, root, path string) (Inspection, error) {
+	x, err := Inspect(ctx, root, path)
 	if err != nil {
 		return x, err
 	}
 	x.Doubt = CheckLocalWriters(x.File())
 	return x, nil
-}
-
-// ReadIndex is ReadPackedIndex, without hashing a plain file again that was verified.
-func (m Local) ReadIndex(ctx context.Context, path string) (Index, error) {
-	if b, err := openBackup(m.Root, path); err == nil {
-		defer b.close()
-		if x, found := m.Memory.recall(b); found && x.Packing == Plain {
-			return ReadIndex(path)
-		}
-	}
-	return ReadPackedIndex(ctx, m.Root, path)
 }
 
 // CheckLocalWriters reports who else could have written a file of the operator's machine, whose path must be absolute.

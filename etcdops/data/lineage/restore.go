@@ -8,7 +8,6 @@ import (
 	"github.com/novatui/novatui/etcdops/data/ancestry"
 	"github.com/novatui/novatui/etcdops/data/etcddb"
 	"github.com/novatui/novatui/etcdops/data/raftlog"
-	"github.com/novatui/novatui/internal/lists"
 )
 
 // foundingTerm is that of the entries which a restore or a bootstrap writes. The first election ends it.
@@ -37,7 +36,7 @@ func (h *History) ListMembers() (ids []string) {
 
 // HasMemberOf reports whether a snapshot lists one of the history's members.
 func (h *History) HasMemberOf(snapshot etcddb.Copy) bool {
-	return lists.Overlap(h.ListMembers(), snapshot.ListMemberIDs())
+	return etcdops.ShareMember(h.ListMembers(), snapshot.ListMemberIDs())
 }
 
 // BeginsWithRestore reports whether the log is there from its first entry, and has begun with data.
@@ -54,7 +53,7 @@ func (h *History) FindRestore(restores []ancestry.Restore) (record ancestry.Rest
 		startedInTime := slices.ContainsFunc(h.WALs, func(w *raftlog.WAL) bool {
 			return w.FindFirst() == 1 && w.Begun != 0 && !w.Begun.IsAfter(raftlog.NewStamp(r.StartedBy))
 		})
-		if startedInTime && !r.StartedBy.IsZero() && lists.Overlap(r.Founded, members) {
+		if startedInTime && !r.StartedBy.IsZero() && etcdops.ShareMember(r.Founded, members) {
 			return r, h.BeginsWithRestore()
 		}
 	}
@@ -66,7 +65,7 @@ func (h *History) FindRestore(restores []ancestry.Restore) (record ancestry.Rest
 // have started again since the snapshot was taken.
 func (h *History) HasLeftBehind(snapshot etcddb.Copy, restores []ancestry.Restore) bool {
 	members, theirs := h.ListMembers(), snapshot.ListMemberIDs()
-	if len(theirs) == 0 || lists.Overlap(members, theirs) {
+	if len(theirs) == 0 || etcdops.ShareMember(members, theirs) {
 		return false
 	}
 	_, isAncestor := ancestry.FindFork(restores, members, theirs)

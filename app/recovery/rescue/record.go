@@ -1,4 +1,4 @@
-package remains
+package rescue
 
 import (
 	"bytes"
@@ -12,42 +12,42 @@ import (
 )
 
 const (
-	// SectorBytes is the least that a disk loses or garbles.
-	SectorBytes = 512
+	// sectorBytes is the least that a disk loses or garbles.
+	sectorBytes = 512
 	// revisionBytes is the length of a key of the bucket "key": revision, '_', sub-revision. A tombstone adds 't'.
 	revisionBytes = 17
-	// FirstRevision is that of the first write.
-	FirstRevision = 2
+	// firstRevision is that of the first write.
+	firstRevision = 2
 )
 
-// Record is one copy of a put or a deletion, in a database file or in the WAL.
-type Record struct {
-	Key           string
-	Revision, Sub int64
-	// Create and Version are 0 where the WAL does not tell them.
-	Create, Version, Lease int64
-	// LiveUntil is a revision up to which the key is known to have had no later write.
-	LiveUntil int64
+// record is one copy of a put or a deletion, in a database file or in the WAL.
+type record struct {
+	key           string
+	revision, sub int64
+	// create and version are 0 where the WAL does not tell them.
+	create, version, lease int64
+	// liveUntil is a revision up to which the key is known to have had no later write.
+	liveUntil int64
 
-	// DB is nil for a record of the WAL, which has Entry and Hash instead of a value.
-	DB          *Database
-	Value       []byte
-	Entry, Hash uint64
-	// Offset and End delimit it in the file. stamp is where it repeats its revision, which shows that the sector and
+	// db is nil for a record of the WAL, which has entry and hash instead of a value.
+	db          *database
+	value       []byte
+	entry, hash uint64
+	// offset and end delimit it in the file. stamp is where it repeats its revision, which shows that the sector and
 	// the page there are its own.
-	Offset, stamp, End int
+	offset, stamp, end int
 
-	Deleted bool
-	// InTree means that the file's tree has it. carved means that not even a leaf does: it was found by its looks.
-	InTree, carved bool
-	// Cut means that its end is overwritten.
-	Cut bool
+	deleted bool
+	// inTree means that the file's tree has it. carved means that not even a leaf does: it was found by its looks.
+	inTree, carved bool
+	// cut means that its end is overwritten.
+	cut bool
 	// followed means that the leaf's next record is intact, and padded that the leaf ends after it as it should.
 	followed, padded bool
-	// Closes means that no other write has its revision and a higher sub-revision.
-	Closes bool
-	// Logged means that the WAL has this value, and Guessed that etcd may have refused the request.
-	Logged, Guessed bool
+	// closes means that no other write has its revision and a higher sub-revision.
+	closes bool
+	// logged means that the WAL has this value, and guessed that etcd may have refused the request.
+	logged, guessed bool
 }
 
 func parseRevision(key []byte) (revision, sub int64, ok bool) {
@@ -55,7 +55,7 @@ func parseRevision(key []byte) (revision, sub int64, ok bool) {
 		return 0, 0, false
 	}
 	main, second := binary.BigEndian.Uint64(key), binary.BigEndian.Uint64(key[9:])
-	if main == 0 || main >= Endless/2 || second > math.MaxInt32 {
+	if main == 0 || main >= endless/2 || second > math.MaxInt32 {
 		return 0, 0, false
 	}
 	return int64(main), int64(second), true
@@ -63,8 +63,7 @@ func parseRevision(key []byte) (revision, sub int64, ok bool) {
 
 func isRevision(key []byte) bool { _, _, ok := parseRevision(key); return ok }
 
-// FormatRevision returns a key of the bucket "key".
-func FormatRevision(revision, sub int64) []byte {
+func formatRevision(revision, sub int64) []byte {
 	return binary.BigEndian.AppendUint64(append(binary.BigEndian.AppendUint64(nil, uint64(revision)), '_'), uint64(sub)) //nolint:gosec // Neither is negative.
 }
 
@@ -97,41 +96,41 @@ func (f *fields) readNumber(number protowire.Number) int64 {
 
 // parseRecord reads a record from the beginning of an element's value. It returns nil unless its name and revision
 // are intact.
-func (db *Database) parseRecord(e boltpages.Element) *Record {
+func (db *database) parseRecord(e boltpages.Element) *record {
 	revision, sub, ok := parseRevision(e.Key)
 	if !ok {
 		return nil
 	}
 	f, limit := fields{e.Value}, e.Offset+len(e.Key)+len(e.Value)
-	r := &Record{DB: db, Revision: revision, Sub: sub, LiveUntil: revision, Offset: e.Offset, Deleted: len(e.Key) > revisionBytes}
+	r := &record{db: db, revision: revision, sub: sub, liveUntil: revision, offset: e.Offset, deleted: len(e.Key) > revisionBytes}
 	key := f.readBytes(1)
 	switch {
 	case len(e.Value) == 0: // The mark of a revision bump.
-		r.Deleted = true
+		r.deleted = true
 	case key == nil:
 		return nil
-	case !r.Deleted:
-		r.Create = f.readNumber(2)
+	case !r.deleted:
+		r.create = f.readNumber(2)
 		r.stamp = limit - len(f.rest) + 1
 		repeated := f.readNumber(3)
-		if r.Version = f.readNumber(4); repeated != revision || r.Create <= 0 || r.Create > revision || r.Version <= 0 {
+		if r.version = f.readNumber(4); repeated != revision || r.create <= 0 || r.create > revision || r.version <= 0 {
 			return nil
 		}
-		r.Value, r.Lease = f.readBytes(5), f.readNumber(6)
+		r.value, r.lease = f.readBytes(5), f.readNumber(6)
 	}
-	r.Key, r.End = string(key), limit-len(f.rest)
-	for id := r.Offset/db.PageSize + 1; id*db.PageSize < r.End && !r.Cut; id++ {
-		r.Cut = db.HasHeader(id) // The page was reused.
+	r.key, r.end = string(key), limit-len(f.rest)
+	for id := r.offset/db.PageSize + 1; id*db.PageSize < r.end && !r.cut; id++ {
+		r.cut = db.HasHeader(id) // The page was reused.
 	}
 	return r
 }
 
 // isWithinSector reports whether no fault of a disk can change a part of the record and leave the rest.
-func (r *Record) isWithinSector() bool { return r.Offset/SectorBytes == (r.End-1)/SectorBytes }
+func (r *record) isWithinSector() bool { return r.offset/sectorBytes == (r.end-1)/sectorBytes }
 
 // readLeaf returns a record for each element of a leaf, or nil where it is corrupt.
-func (db *Database) readLeaf(leaf boltpages.Page, keys boltformat.Range, inTree bool) []*Record {
-	records := make([]*Record, len(leaf.Elements))
+func (db *database) readLeaf(leaf boltpages.Page, keys boltformat.Range, inTree bool) []*record {
+	records := make([]*record, len(leaf.Elements))
 	var previous []byte
 	for i, e := range leaf.Elements {
 		r := db.parseRecord(e)
@@ -139,8 +138,8 @@ func (db *Database) readLeaf(leaf boltpages.Page, keys boltformat.Range, inTree 
 			continue
 		}
 		end := e.Offset + len(e.Key) + len(e.Value)
-		r.InTree, r.Cut, r.End = inTree, r.Cut || r.End != end, end
-		r.padded = end == leaf.End && db.isZero(end, (end+SectorBytes-1)/SectorBytes*SectorBytes)
+		r.inTree, r.cut, r.end = inTree, r.cut || r.end != end, end
+		r.padded = end == leaf.End && db.isZero(end, (end+sectorBytes-1)/sectorBytes*sectorBytes)
 		records[i], previous = r, e.Key
 	}
 	linkRecords(records)
@@ -149,28 +148,28 @@ func (db *Database) readLeaf(leaf boltpages.Page, keys boltformat.Range, inTree 
 
 // linkRecords notes what the neighbors in a leaf show about each record. A tombstone does not repeat its revision, so
 // one in two sectors needs them both.
-func linkRecords(records []*Record) {
+func linkRecords(records []*record) {
 	for i, r := range records {
 		if r == nil {
 			continue
 		}
 		if i+1 < len(records) && records[i+1] != nil {
 			// The overflow pages of a free leaf may belong to a later leaf of the same layout.
-			r.followed = r.InTree || records[i+1].Revision <= r.Revision+1
+			r.followed = r.inTree || records[i+1].revision <= r.revision+1
 		}
-		supported := (i == 0 || records[i-1] != nil) && (r.followed || r.padded) && isText([]byte(r.Key))
-		if r.Deleted && (r.Cut || !r.isWithinSector() && !supported) {
+		supported := (i == 0 || records[i-1] != nil) && (r.followed || r.padded) && isText([]byte(r.key))
+		if r.deleted && (r.cut || !r.isWithinSector() && !supported) {
 			records[i] = nil
 		}
 	}
 }
 
-func (db *Database) isZero(from, to int) bool {
+func (db *database) isZero(from, to int) bool {
 	return len(bytes.TrimLeft(db.Data[from:min(to, len(db.Data))], "\x00")) == 0
 }
 
 // carveRecords finds the records that begin within a part of the file, where the header of their leaf is lost.
-func (db *Database) carveRecords(from, to int) (records []*Record) {
+func (db *database) carveRecords(from, to int) (records []*record) {
 	const mark, markOffset = "_\x00\x00\x00\x00", 8
 	for at := from; ; at++ {
 		limit := min(to+markOffset+len(mark)-1, len(db.Data))
@@ -183,7 +182,7 @@ func (db *Database) carveRecords(from, to int) (records []*Record) {
 			keyEnd++
 		}
 		r := db.parseRecord(boltpages.Element{Key: db.Data[at:keyEnd], Value: db.Data[keyEnd:], Offset: at})
-		if r != nil && (r.Deleted && r.isWithinSector() || r.Value != nil) {
+		if r != nil && (r.deleted && r.isWithinSector() || r.value != nil) {
 			r.carved, records = true, append(records, r)
 		}
 	}
